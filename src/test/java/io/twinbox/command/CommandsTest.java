@@ -157,10 +157,7 @@ class CommandsTest extends TwinboxTest {
     assertThat(event("INV-2"))
         .contains("inbox: dead letter whose call may have taken effect. Look at", "dead_letter: 1");
     assertThat(event("2"))
-        .contains(
-            "inbox: waits for an earlier message of",
-            "dead_letter: 2\n",
-            "waits_for: 1");
+        .contains("inbox: waits for an earlier message of", "dead_letter: 2\n", "waits_for: 1");
     assertThat(event("INV-9"))
         .isEqualTo(
             """
