@@ -51,6 +51,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
   private final Inbox inbox;
   private final TransactionOperations transaction;
   private ScheduledThreadPoolExecutor threads;
+  private AckScheduler acks;
   private MessageBatches batches;
   private Subscriber subscriber;
 
@@ -79,6 +80,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
     threads =
         new ScheduledThreadPoolExecutor(
             properties.concurrency(), new CustomizableThreadFactory("consume-"));
+    acks = new AckScheduler();
     subscribe();
     threads.scheduleWithFixedDelay(
         this::check, SECONDS_BETWEEN_CHECKS, SECONDS_BETWEEN_CHECKS, TimeUnit.SECONDS);
@@ -98,6 +100,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
             .newSubscriber(subscription, receiver, receiver)
             .setMaxAckExtensionPeriodDuration(MAX_LEASE)
             .setExecutorProvider(FixedExecutorProvider.create(threads))
+            .setSystemExecutorProvider(FixedExecutorProvider.create(acks))
             .setFlowControlSettings(
                 FlowControlSettings.newBuilder()
                     .setMaxOutstandingElementCount(MAX_MESSAGES)
@@ -176,6 +179,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
       log.debug("{} was not given back whole: {}", subscription, Causes.describe(e));
     }
     threads.shutdown();
+    acks.shutdown();
     super.doStop();
   }
 }

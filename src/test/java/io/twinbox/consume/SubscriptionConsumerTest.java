@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import io.twinbox.testing.TwinboxTest;
+import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
@@ -84,6 +87,44 @@ class SubscriptionConsumerTest extends TwinboxTest {
     publish("afterwards", Map.of("outbox_id", "afterwards"));
     eventually().until(() -> count("effect") == 101 && backlog() == 0);
     assertThat(pubSub.stats().expiredLeases()).isZero();
+  }
+
+  @Test
+  void aStoppedRouteSendsTheAcknowledgementsThatAreUnderWay() throws Exception {
+    createTopicAndSubscription();
+    RouteController routes = start("consume").getBean(CamelContext.class).getRouteController();
+    CompletableFuture<Long> sender = new CompletableFuture<>();
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    // The client logs this after it has taken them from its queue, and before it sends them.
+    Logger client = Logger.getLogger("com.google.cloud.pubsub.v1.MessageDispatcher");
+    client.setLevel(Level.FINER);
+    client.setFilter(
+        line -> {
+          if (line.getMessage().equals("Sending {0} acks") && line.getParameters()[0].equals(1)) {
+            sender.complete(line.getLongThreadID());
+            gate.join();
+          }
+          return false;
+        });
+    CompletableFuture<Void> stopped;
+    try {
+      publish("event", Map.of("outbox_id", "last"));
+      long thread = sender.get(60, TimeUnit.SECONDS);
+      stopped = run(() -> routes.stopRoute("consume"));
+      eventually().until(() -> stopped.isDone() || isWaitedFor(thread));
+    } finally {
+      gate.complete(null);
+      client.setLevel(null);
+      client.setFilter(null);
+    }
+
+    stopped.get(60, TimeUnit.SECONDS);
+    assertThat(backlog()).isZero();
+  }
+
+  private static boolean isWaitedFor(long thread) {
+    return Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+        .anyMatch(other -> other.getLockOwnerId() == thread);
   }
 
   @Test

@@ -1,0 +1,75 @@
+package io.twinbox.consume;
+
+import com.google.common.util.concurrent.ForwardingFuture.SimpleForwardingFuture;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the periodic job with which Google's client sends acknowledgements. A client that stops
+ * cancels the job and disconnects, which would drop what the job is about to send. Here, cancelling
+ * waits for a run that has begun.
+ */
+final class AckScheduler extends ScheduledThreadPoolExecutor {
+
+  /** The client's own default. */
+  private static final int THREADS = 6;
+
+  AckScheduler() {
+    super(THREADS, new ThreadFactoryBuilder().setDaemon(true).setNameFormat("ack-%d").build());
+  }
+
+  @Override
+  public ScheduledFuture<?> scheduleWithFixedDelay(
+      Runnable task, long initialDelay, long delay, TimeUnit unit) {
+    Job job = new Job(task);
+    return new Scheduled<>(job, super.scheduleWithFixedDelay(job, initialDelay, delay, unit));
+  }
+
+  private static final class Job implements Runnable {
+    private Runnable task;
+
+    Job(Runnable task) {
+      this.task = task;
+    }
+
+    @Override
+    public synchronized void run() {
+      task.run();
+    }
+
+    synchronized void finish() {
+      task = () -> {};
+    }
+  }
+
+  private static final class Scheduled<V> extends SimpleForwardingFuture<V>
+      implements ScheduledFuture<V> {
+    private final Job job;
+    private final Delayed schedule;
+
+    Scheduled(Job job, ScheduledFuture<V> schedule) {
+      super(schedule);
+      this.job = job;
+      this.schedule = schedule;
+    }
+
+    @Override
+    public boolean cancel(boolean interrupt) {
+      job.finish();
+      return super.cancel(interrupt);
+    }
+
+    @Override
+    public long getDelay(TimeUnit unit) {
+      return schedule.getDelay(unit);
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+      return schedule.compareTo(other);
+    }
+  }
+}
