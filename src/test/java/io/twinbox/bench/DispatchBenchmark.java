@@ -33,28 +33,34 @@ public final class DispatchBenchmark implements AutoCloseable {
   /**
    * A dispatcher, and how many of the events it gets, so that none takes minutes.
    *
+   * @param claimSize of {@link PlainJdbc}, or 0 for Twinbox
    * @param keys of its events, or 0
    */
-  private record Contender(String name, boolean isTwinbox, double share, int keys) {
+  private record Contender(String name, int claimSize, double share, int keys) {
+
+    boolean isTwinbox() {
+      return claimSize == 0;
+    }
 
     String outbox() {
-      return isTwinbox ? "pubsub_outbox" : "plain_outbox";
+      return isTwinbox() ? "pubsub_outbox" : "plain_outbox";
     }
 
     String waiting() {
-      return isTwinbox ? "pubsub_outbox_queue" : "plain_outbox WHERE published_at IS NULL";
+      return isTwinbox() ? "pubsub_outbox_queue" : "plain_outbox WHERE published_at IS NULL";
     }
   }
 
-  private record Result(double rate, double processor, double postgres) {}
+  private record Result(double rate, double processor, double postgres, long memory) {}
 
-  private static final Contender HAND_TUNED = new Contender("hand-tuned JDBC", false, 1, 0);
+  private static final Contender HAND_TUNED = new Contender("hand-tuned JDBC", 500, 1, 0);
   private static final List<Contender> CONTENDERS =
       List.of(
-          new Contender("Twinbox", true, 1, 0),
-          new Contender("with 5,000 keys", true, 1, 5_000),
+          new Contender("Twinbox", 0, 1, 0),
+          new Contender("  with 5,000 keys", 0, 1, 5_000),
           HAND_TUNED,
-          new Contender("one by one", false, 0.02, 0));
+          new Contender("  with claims of 2,000", 2_000, 1, 0),
+          new Contender("one by one", 100, 0.02, 0));
 
   private final int events;
   private final int bytes;
@@ -87,6 +93,7 @@ public final class DispatchBenchmark implements AutoCloseable {
   private void compare(int rounds) throws Exception {
     Map<Contender, List<Result>> results = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
+      System.out.printf("Round %d of %d%n", round + 1, rounds);
       for (Contender contender : CONTENDERS) {
         results.computeIfAbsent(contender, c -> new ArrayList<>()).add(measure(contender));
       }
@@ -94,16 +101,18 @@ public final class DispatchBenchmark implements AutoCloseable {
     System.out.printf(
         "%n%,d events of %,d bytes, median of %d rounds, machine's load %.1f%n",
         events, bytes, rounds, load());
-    System.out.printf("%-16s %9s %7s   CPU seconds per 100,000%n", "", "events/s", "ratio");
+    System.out.printf(
+        "%-22s %9s %7s %9s   CPU seconds per 100,000%n", "", "events/s", "ratio", "peak MiB");
     double reference = median(results.get(HAND_TUNED)).rate();
     results.forEach(
         (contender, measured) -> {
           Result result = median(measured);
           System.out.printf(
-              "%-16s %,9.0f %7.2f   %.1f and PostgreSQL %.1f%n",
+              "%-22s %,9.0f %7.2f %9d   %.1f and PostgreSQL %.1f%n",
               contender.name(),
               result.rate(),
               result.rate() / reference,
+              result.memory(),
               result.processor(),
               result.postgres());
         });
@@ -139,7 +148,8 @@ public final class DispatchBenchmark implements AutoCloseable {
           new Result(
               number / seconds,
               (seconds(process.toHandle()) - processor) * 100_000 / number,
-              (postgresSeconds() - server) * 100_000 / number);
+              (postgresSeconds() - server) * 100_000 / number,
+              peakMemory(process));
       if (pubSub.events() != number || pubSub.messages() != number) {
         throw new IllegalStateException(
             "%s published %d of %d events, with %d messages"
@@ -189,8 +199,8 @@ public final class DispatchBenchmark implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     if (!contender.isTwinbox()) {
-      boolean tuned = contender == HAND_TUNED;
-      command.addAll(List.of(postgres.url(), pubSub.endpoint(), String.valueOf(tuned)));
+      command.addAll(
+          List.of(postgres.url(), pubSub.endpoint(), String.valueOf(contender.claimSize())));
     }
     process
         .environment()
@@ -237,6 +247,15 @@ public final class DispatchBenchmark implements AutoCloseable {
   private boolean isPublished(Contender contender) {
     return jdbc.queryForObject(
         "SELECT NOT EXISTS (SELECT FROM %s)".formatted(contender.waiting()), Boolean.class);
+  }
+
+  /** In MiB, or 0 on systems other than Linux. */
+  private static long peakMemory(Process process) throws IOException {
+    Path status = Path.of("/proc/" + process.pid() + "/status");
+    return Files.exists(status)
+        ? Long.parseLong(Files.readString(status).replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1"))
+            / 1024
+        : 0;
   }
 
   private double postgresSeconds() {

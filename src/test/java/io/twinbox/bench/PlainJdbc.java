@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Dispatchers as teams write them, on one table with an index of the events that are not published.
  * A claim is a lease: it sets the time from which another process may claim the event. The tuned
- * dispatcher claims 500 events, publishes them in batches, and records them with one statement, in
+ * dispatcher claims many events, publishes them in batches, and records them with one statement, in
  * two threads. The other one claims 100, and publishes and records one by one. Neither keeps the
  * order of events, or knows what to do with one that Pub/Sub rejects.
  */
@@ -66,12 +66,14 @@ final class PlainJdbc {
       """;
 
   private final String databaseUrl;
+  private final int claimSize;
   private final boolean tuned;
   private final Publisher publisher;
 
-  private PlainJdbc(String databaseUrl, String pubSub, boolean tuned) throws Exception {
+  private PlainJdbc(String databaseUrl, String pubSub, int claimSize) throws Exception {
     this.databaseUrl = databaseUrl;
-    this.tuned = tuned;
+    this.claimSize = claimSize;
+    this.tuned = claimSize > 100;
     this.publisher =
         Publisher.newBuilder("projects/local/topics/orders")
             .setCredentialsProvider(NoCredentialsProvider.create())
@@ -82,18 +84,18 @@ final class PlainJdbc {
                     .build())
             .setBatchingSettings(
                 BatchingSettings.newBuilder()
-                    .setElementCountThreshold(tuned ? 250L : 1L)
-                    .setRequestByteThreshold(1_000_000L)
+                    .setElementCountThreshold(tuned ? claimSize / 2L : 1L)
+                    .setRequestByteThreshold(2_000L * claimSize)
                     .setDelayThresholdDuration(Duration.ofMillis(5))
                     .build())
             .build();
   }
 
-  /** Arguments: the database's URL, Pub/Sub's address, whether to run the tuned one. */
+  /** Arguments: the database's URL, Pub/Sub's address, events per claim. */
   public static void main(String[] arguments) throws Exception {
-    boolean tuned = Boolean.parseBoolean(arguments[2]);
-    PlainJdbc dispatcher = new PlainJdbc(arguments[0], arguments[1], tuned);
-    for (int i = 0; i < (tuned ? 2 : 1); i++) {
+    PlainJdbc dispatcher =
+        new PlainJdbc(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+    for (int i = 0; i < (dispatcher.tuned ? 2 : 1); i++) {
       new Thread(dispatcher::run).start();
     }
   }
@@ -102,7 +104,7 @@ final class PlainJdbc {
     try (Connection database = DriverManager.getConnection(databaseUrl, "postgres", "postgres");
         PreparedStatement claim = database.prepareStatement(CLAIM);
         PreparedStatement record = database.prepareStatement(RECORD)) {
-      claim.setInt(1, tuned ? 500 : 100);
+      claim.setInt(1, claimSize);
       while (true) {
         List<Object> events = new ArrayList<>();
         List<ApiFuture<String>> messageIds = new ArrayList<>();
