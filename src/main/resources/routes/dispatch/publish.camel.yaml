@@ -21,6 +21,7 @@
                   uri: sql:classpath:sql/dispatch/read-events.sql
                   parameters:
                     parametersCount: 1
+                    rowMapperFactory: "#class:io.twinbox.dispatch.EventRows"
               - to:
                   id: publish-send
                   description: Returns which events Pub/Sub accepted and which it rejected; fails if it did neither

@@ -1,14 +1,10 @@
 package io.twinbox.dispatch;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.api.core.ApiFuture;
 import com.google.api.core.ApiFutures;
 import com.google.api.gax.rpc.ApiException;
 import com.google.api.gax.rpc.PermissionDeniedException;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PublishResponse;
 import com.google.pubsub.v1.PubsubMessage;
@@ -18,7 +14,6 @@ import io.twinbox.pubsub.PubSubClients;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -30,15 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes events of the outbox. Takes the rows of {@code read-events.sql} and returns the
- * parameters of {@code settle.sql}.
+ * Publishes events of the outbox. Takes those of {@link EventRows} and returns the parameters of
+ * {@code settle.sql}.
  */
 public class TopicProducer extends DefaultProducer {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.dispatch");
   private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(30);
 
-  private final ObjectReader attributes = new ObjectMapper().readerForMapOf(String.class);
   private final PubSubClients clients;
   private final String topic;
   private final Duration timeout;
@@ -73,10 +67,8 @@ public class TopicProducer extends DefaultProducer {
 
   @Override
   public void process(Exchange exchange) throws Exception {
-    List<Event> events = new ArrayList<>();
-    for (Object row : exchange.getMessage().getBody(List.class)) {
-      events.add(event((Map<?, ?>) row));
-    }
+    List<?> rows = exchange.getMessage().getBody(List.class);
+    List<Event> events = rows.stream().map(Event.class::cast).toList();
     List<Outcome> outcomes;
     try {
       outcomes = publish(events, exchange);
@@ -104,18 +96,6 @@ public class TopicProducer extends DefaultProducer {
                 "messageIds", published.stream().map(Outcome::messageId).toArray(String[]::new),
                 "refused", refused.stream().map(Outcome::seq).toArray(Long[]::new),
                 "errors", refused.stream().map(Outcome::error).toArray(String[]::new)));
-  }
-
-  private Event event(Map<?, ?> row) throws JsonProcessingException {
-    PubsubMessage.Builder message =
-        PubsubMessage.newBuilder()
-            .setData(UnsafeByteOperations.unsafeWrap((byte[]) row.get("payload")))
-            .putAllAttributes(attributes.readValue((String) row.get("attributes")))
-            .putAttributes("outbox_id", row.get("id").toString());
-    if (row.get("ordering_key") != null) {
-      message.setOrderingKey((String) row.get("ordering_key"));
-    }
-    return new Event((Long) row.get("seq"), message.build());
   }
 
   private List<Outcome> publish(List<Event> events, Exchange exchange)

@@ -35,14 +35,14 @@ class DispatchProcessTest extends OutboxTestBase {
     try (Connection blocker = dataSource(databaseUrl).getConnection()) {
       blocker.setAutoCommit(false);
       blocker.createStatement().execute("LOCK TABLE pubsub_outbox_done IN SHARE MODE");
-      jdbc.execute(insertSql(4_500, null) + insertSql(500, "shared"));
+      jdbc.execute(insertSql(8_500, null) + insertSql(500, "shared"));
       // Each process has published two claims without a key, and one of them the events with the
       // key.
       awaitBlockedSessions(5);
     }
 
     awaitEmptyQueue();
-    assertPublishedOnce(5_000);
+    assertPublishedOnce(9_000);
     assertOrderedWithinKeys();
     emptyOutbox();
   }
@@ -74,9 +74,9 @@ class DispatchProcessTest extends OutboxTestBase {
     insert(100, null);
     awaitEmptyQueue();
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
-    insert(3_000, null);
+    insert(5_000, null);
     insert(100, "killed");
-    eventually().until(() -> calls.calls() == 3);
+    eventually().until(() -> calls.calls() == 5);
     long inFlight = claimed();
     killed.kill9();
     calls.close();
@@ -84,10 +84,10 @@ class DispatchProcessTest extends OutboxTestBase {
 
     awaitEmptyQueue();
     Map<UUID, Long> publications = publications();
-    assertThat(publications).hasSize(3_200);
+    assertThat(publications).hasSize(5_200);
     assertThat(publications.values().stream().filter(times -> times == 2))
         .hasSize((int) inFlight)
-        .hasSizeLessThan(3_000);
+        .hasSizeLessThan(5_000);
     assertOrderedWithinKeys();
     emptyOutbox();
   }
@@ -120,8 +120,8 @@ class DispatchProcessTest extends OutboxTestBase {
 
   private void stoppedProcessFinishesItsCalls(TwinboxProcess stopped) {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
-    insert(3_000, null);
-    eventually().until(() -> calls.calls() == 2);
+    insert(5_000, null);
+    eventually().until(() -> calls.calls() == 4);
     long inFlight = claimed();
     stopped.sigterm();
     eventually().until(() -> stopped.output().contains("shutting down"));
@@ -131,7 +131,7 @@ class DispatchProcessTest extends OutboxTestBase {
     long done = count("pubsub_outbox_done");
     assertThat(done).isGreaterThanOrEqualTo(inFlight);
     assertPublishedOnce(done);
-    assertThat(count("pubsub_outbox_status WHERE state = 'due'")).isEqualTo(3_000 - done);
+    assertThat(count("pubsub_outbox_status WHERE state = 'due'")).isEqualTo(5_000 - done);
   }
 
   /** How many events are being published, and so locked. */

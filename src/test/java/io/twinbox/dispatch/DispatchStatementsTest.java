@@ -52,7 +52,8 @@ class DispatchStatementsTest extends OutboxTestBase {
     insertForKeys(20_000, 2_000);
     dispatcher.execute("SET plan_cache_mode = " + planCacheMode);
 
-    assertThat(rowsReadByAClaim()).allSatisfy((file, rows) -> assertThat(rows).isLessThan(2_000));
+    assertThat(rowsReadByAClaim())
+        .allSatisfy((file, rows) -> assertThat(rows).isLessThanOrEqualTo(2_000));
   }
 
   @Test

@@ -205,7 +205,7 @@ class DispatchTest extends OutboxTestBase {
     eventually().atMost(Duration.ofSeconds(30)).until(() -> count("pubsub_outbox_queue") == 0);
   }
 
-  /** A call to Pub/Sub has room for 450 of them, and a claim for 1,000. */
+  /** A call to Pub/Sub has room for 450 of them, and a claim for 2,000. */
   @Test
   void backlogOfLargeEventsIsPublishedWithoutPauses() {
     pubSub.createTopic(PROJECT, "large");
