@@ -82,7 +82,7 @@ public final class DispatchBenchmark implements AutoCloseable {
 
   public static void main(String[] arguments) throws Exception {
     int events = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 3;
+    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
     int bytes = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 1_024;
     try (DispatchBenchmark benchmark = new DispatchBenchmark(events, bytes)) {
       benchmark.compare(rounds);
@@ -91,6 +91,8 @@ public final class DispatchBenchmark implements AutoCloseable {
   }
 
   private void compare(int rounds) throws Exception {
+    // Does not count: whoever is first would pay for the cold PostgreSQL and Pub/Sub.
+    measure(HAND_TUNED);
     Map<Contender, List<Result>> results = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
       System.out.printf("Round %d of %d%n", round + 1, rounds);
@@ -136,7 +138,7 @@ public final class DispatchBenchmark implements AutoCloseable {
     Process process = start(contender);
     try {
       await(process, () -> pubSub.messages() > 0 && isIdle(process));
-      signal(process, "STOP");
+      await(process, () -> suspendBetweenClaims(process));
       fillOutbox(contender, number);
       double processor = seconds(process.toHandle());
       double server = postgresSeconds();
@@ -238,6 +240,19 @@ public final class DispatchBenchmark implements AutoCloseable {
     double before = seconds(process.toHandle());
     TimeUnit.SECONDS.sleep(1);
     return seconds(process.toHandle()) - before < 0.1;
+  }
+
+  /** Twinbox would take a suspended claim for a slow one, and pause for two seconds. */
+  private boolean suspendBetweenClaims(Process process) throws Exception {
+    signal(process, "STOP");
+    boolean claiming =
+        jdbc.queryForObject(
+            "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE state = 'idle in transaction')",
+            Boolean.class);
+    if (claiming) {
+      signal(process, "CONT");
+    }
+    return !claiming;
   }
 
   private static void signal(Process process, String name) throws Exception {
