@@ -120,15 +120,17 @@ public class DeadLetters {
           letter.get("key"),
           letter.get("reason"));
     } else {
-      retries.handleException(
-          new IllegalStateException(
-              "%s to apply the message with key %s failed: %s"
-                  .formatted(
-                      letter.get("attempt").equals(0)
-                          ? "An attempt that does not count"
-                          : "Attempt %d of %d".formatted(letter.get("attempt"), maxAttempts),
-                      letter.get("key"),
-                      letter.get("reason"))));
+      boolean blameless = letter.get("attempt").equals(0);
+      String line =
+          "%s to apply the message with key %s failed: %s"
+              .formatted(
+                  blameless
+                      ? "An attempt that does not count"
+                      : "Attempt %d of %d".formatted(letter.get("attempt"), maxAttempts),
+                  letter.get("key"),
+                  letter.get("reason"));
+      // An outage is one failure, however many messages it affects.
+      retries.warn(line, blameless ? (String) letter.get("reason") : line);
     }
   }
 

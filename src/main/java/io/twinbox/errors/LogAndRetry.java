@@ -1,6 +1,8 @@
 package io.twinbox.errors;
 
+import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
+import java.util.Map;
 import org.apache.camel.Exchange;
 import org.apache.camel.spi.ExceptionHandler;
 import org.slf4j.Logger;
@@ -15,10 +17,20 @@ import org.springframework.stereotype.Component;
 public class LogAndRetry implements ExceptionHandler {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.routes");
-  private static final long PAUSE = Duration.ofSeconds(10).toNanos();
 
-  private String lastLine;
-  private long lastLogged;
+  private final Map<String, Boolean> logged =
+      CacheBuilder.newBuilder()
+          .expireAfterWrite(Duration.ofSeconds(10))
+          .maximumSize(1_000)
+          .<String, Boolean>build()
+          .asMap();
+
+  /** Logs a line, unless one with the same cause was logged in the last ten seconds. */
+  public void warn(String line, String cause) {
+    if (logged.putIfAbsent(cause, true) == null) {
+      log.warn("{}. Retrying.", line.replaceAll("\\R", " ").replaceFirst("\\.$", ""));
+    }
+  }
 
   @Override
   public void handleException(Throwable exception) {
@@ -31,16 +43,12 @@ public class LogAndRetry implements ExceptionHandler {
   }
 
   @Override
-  public synchronized void handleException(String message, Exchange exchange, Throwable exception) {
+  public void handleException(String message, Exchange exchange, Throwable exception) {
     String line =
         exchange == null
             ? Causes.describe(exception)
             : "Route %s: %s".formatted(exchange.getFromRouteId(), Causes.describe(exception));
-    if (!line.equals(lastLine) || System.nanoTime() - lastLogged > PAUSE) {
-      log.warn("{}. Retrying.", line.replaceFirst("\\.$", ""));
-      lastLine = line;
-      lastLogged = System.nanoTime();
-    }
+    warn(line, line);
     log.debug("Stack trace", exception);
     if (exchange != null) {
       // A greedy scheduler would take the poll for a successful one, and go on without a pause.

@@ -6,8 +6,26 @@ import org.apache.camel.Exchange;
 import org.apache.camel.impl.DefaultCamelContext;
 import org.apache.camel.support.DefaultExchange;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 class LogAndRetryTest {
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void failuresThatAlternateAreLoggedOnceEach(CapturedOutput output) {
+    LogAndRetry log = new LogAndRetry();
+
+    for (int i = 0; i < 3; i++) {
+      log.handleException(new IllegalStateException("The table is locked"));
+      log.warn("Message " + i + " found\nno provider", "no provider");
+    }
+
+    assertThat(output.getAll())
+        .containsOnlyOnce("The table is locked. Retrying.")
+        .containsOnlyOnce("found no provider");
+  }
 
   /** Otherwise retention retries hundreds of times a second while its statement fails. */
   @Test
