@@ -50,12 +50,14 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
   @Override
   public Expression createExpression(String text) {
+    Brackets.requirePairs(getCamelContext(), text);
     requireDecimals(text);
     return super.createExpression(text);
   }
 
   @Override
   public Predicate createPredicate(String text) {
+    Brackets.requirePairs(getCamelContext(), text);
     requireDecimals(text);
     if (isDynamicResource(text)) {
       return super.createPredicate(text);

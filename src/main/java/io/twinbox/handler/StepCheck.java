@@ -12,6 +12,7 @@ import org.apache.camel.model.DataFormatDefinition;
 import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.FilterDefinition;
+import org.apache.camel.model.LogDefinition;
 import org.apache.camel.model.LoopDefinition;
 import org.apache.camel.model.MarshalDefinition;
 import org.apache.camel.model.MulticastDefinition;
@@ -128,6 +129,8 @@ final class StepCheck {
       } else {
         node.getExpression().createExpression(camel);
       }
+    } else if (step instanceof LogDefinition log) {
+      Brackets.requirePairs(camel, log.getMessage());
     } else if (step instanceof ChoiceDefinition choice) {
       for (WhenDefinition when : choice.getWhenClauses()) {
         when.getExpression().createPredicate(camel);

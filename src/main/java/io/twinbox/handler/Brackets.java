@@ -1,0 +1,28 @@
+package io.twinbox.handler;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+
+/** Finds typos such as <code>${body[total}</code>, which Camel accepts until a message arrives. */
+final class Brackets {
+
+  private static final Pattern FIELD =
+      Pattern.compile("\\$\\{(?:body|header|variable|exchangeProperty)[^{}()'\"]*}");
+
+  private Brackets() {}
+
+  /** Only while a topic is checked: a running handler may never reach the step. */
+  static void requirePairs(CamelContext camel, String text) {
+    if (text == null || camel.getGlobalOption(TopicCheck.STRICT) == null) {
+      return;
+    }
+    Matcher field = FIELD.matcher(text);
+    while (field.find()) {
+      if (field.group().replace("[", "").length() != field.group().replace("]", "").length()) {
+        throw new IllegalArgumentException(
+            "a square bracket is missing in `%s`".formatted(field.group()));
+      }
+    }
+  }
+}
