@@ -43,7 +43,8 @@ public final class TwinboxProcess implements AutoCloseable {
 
   /** The executable jar. {@code *IT} tests run after it is built. */
   public static Launch jar(String name) {
-    return new Launch(name, List.of("-jar", JAR.toString()));
+    return new Launch(
+        name, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toString()));
   }
 
   /** The compiled classes and their dependencies, without the tests. */
