@@ -176,7 +176,7 @@ items:
                 # Commands run in this container, too. `reconcile` takes up to 550 MB, as Twinbox itself does, and Kubernetes ends both
                 # if they need more than the limit together.
                 - name: JAVA_TOOL_OPTIONS
-                  value: -XX:MaxRAM=640m
+                  value: -XX:MaxRAM=640m -XX:TieredStopAtLevel=1
               resources:
                 requests:
                   cpu: 250m
@@ -243,6 +243,8 @@ items:
               env:
                 - name: TWINBOX_MIGRATIONS
                   value: only
+                - name: JAVA_TOOL_OPTIONS
+                  value: -XX:TieredStopAtLevel=1
                 - name: SPRING_DATASOURCE_USERNAME
                   value: ${topic.name}-migrate@${google.cloud.project}.iam
               startupProbe: null
