@@ -53,6 +53,8 @@ public class ConsumeBenchmark extends TwinboxTest {
           "Round %d: by hand %,.0f/s, one by one %,.0f/s (%.2f), in batches %,.0f/s (%.2f)%n",
           round, hand, single, single / hand, batch, batch / hand);
     }
+    oneByOne.stopEverything();
+    inBatches.stopEverything();
     System.exit(0);
   }
 
