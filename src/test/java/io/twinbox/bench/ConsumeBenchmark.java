@@ -30,6 +30,8 @@ public class ConsumeBenchmark extends TwinboxTest {
   private static final int THREADS = 16;
   private static final String PAYLOAD = "{\"text\": \"" + "x".repeat(1_000) + "\"}";
 
+  private final HikariDataSource pool = new HikariDataSource();
+
   private ConsumeBenchmark() throws IOException {
     freshServices();
     createTopicAndSubscription();
@@ -53,6 +55,7 @@ public class ConsumeBenchmark extends TwinboxTest {
           "Round %d: by hand %,.0f/s, one by one %,.0f/s (%.2f), in batches %,.0f/s (%.2f)%n",
           round, hand, single, single / hand, batch, batch / hand);
     }
+    byHand.pool.close();
     oneByOne.stopEverything();
     inBatches.stopEverything();
     System.exit(0);
@@ -87,7 +90,6 @@ public class ConsumeBenchmark extends TwinboxTest {
 
   /** The client's Subscriber and, for each message, one transaction with two statements. */
   private void startByHand() {
-    HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(databaseUrl);
     pool.setUsername(LocalPostgres.USER);
     pool.setPassword(LocalPostgres.PASSWORD);

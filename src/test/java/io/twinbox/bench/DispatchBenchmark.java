@@ -54,13 +54,14 @@ public final class DispatchBenchmark implements AutoCloseable {
   private record Result(double rate, double processor, double postgres, long memory) {}
 
   private static final Contender HAND_TUNED = new Contender("hand-tuned JDBC", 500, 1, 0);
+  private static final Contender ONE_BY_ONE = new Contender("one by one", 100, 0.02, 0);
   private static final List<Contender> CONTENDERS =
       List.of(
           new Contender("Twinbox", 0, 1, 0),
           new Contender("  with 5,000 keys", 0, 1, 5_000),
           HAND_TUNED,
           new Contender("  with claims of 2,000", 2_000, 1, 0),
-          new Contender("one by one", 100, 0.02, 0));
+          ONE_BY_ONE);
 
   private final int events;
   private final int bytes;
@@ -132,7 +133,7 @@ public final class DispatchBenchmark implements AutoCloseable {
   }
 
   private Result measure(Contender contender) throws Exception {
-    int number = (int) (events * contender.share());
+    int number = (int) Math.ceil(events * contender.share());
     jdbc.execute("TRUNCATE pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, plain_outbox");
     fillOutbox(contender, 1);
     Process process = start(contender);
@@ -201,8 +202,12 @@ public final class DispatchBenchmark implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     if (!contender.isTwinbox()) {
+      boolean tuned = contender != ONE_BY_ONE;
+      // Larger claims would not fit into the heap.
+      int claimSize = Math.min(contender.claimSize(), 25_000_000 / bytes);
       command.addAll(
-          List.of(postgres.url(), pubSub.endpoint(), String.valueOf(contender.claimSize())));
+          List.of(
+              postgres.url(), pubSub.endpoint(), String.valueOf(tuned), String.valueOf(claimSize)));
     }
     process
         .environment()

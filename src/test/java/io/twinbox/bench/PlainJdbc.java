@@ -70,10 +70,11 @@ final class PlainJdbc {
   private final boolean tuned;
   private final Publisher publisher;
 
-  private PlainJdbc(String databaseUrl, String pubSub, int claimSize) throws Exception {
+  private PlainJdbc(String databaseUrl, String pubSub, boolean tuned, int claimSize)
+      throws Exception {
     this.databaseUrl = databaseUrl;
     this.claimSize = claimSize;
-    this.tuned = claimSize > 100;
+    this.tuned = tuned;
     this.publisher =
         Publisher.newBuilder("projects/local/topics/orders")
             .setCredentialsProvider(NoCredentialsProvider.create())
@@ -85,16 +86,23 @@ final class PlainJdbc {
             .setBatchingSettings(
                 BatchingSettings.newBuilder()
                     .setElementCountThreshold(tuned ? claimSize / 2L : 1L)
-                    .setRequestByteThreshold(2_000L * claimSize)
+                    .setRequestByteThreshold(Math.max(1_000_000L, 2_000L * claimSize))
                     .setDelayThresholdDuration(Duration.ofMillis(5))
                     .build())
             .build();
   }
 
-  /** Arguments: the database's URL, Pub/Sub's address, events per claim. */
+  /**
+   * Arguments: the database's URL, Pub/Sub's address, whether to run the tuned one, events per
+   * claim.
+   */
   public static void main(String[] arguments) throws Exception {
     PlainJdbc dispatcher =
-        new PlainJdbc(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+        new PlainJdbc(
+            arguments[0],
+            arguments[1],
+            Boolean.parseBoolean(arguments[2]),
+            Integer.parseInt(arguments[3]));
     for (int i = 0; i < (dispatcher.tuned ? 2 : 1); i++) {
       new Thread(dispatcher::run).start();
     }
