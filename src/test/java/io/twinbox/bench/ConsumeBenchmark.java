@@ -62,7 +62,7 @@ public class ConsumeBenchmark extends TwinboxTest {
   }
 
   /** Messages per second by the database's clock, without the first tenth. */
-  private double rate(int messages) throws InterruptedException {
+  private double rate(int messages) {
     jdbc.execute("TRUNCATE effect");
     for (int i = 0; i < messages; i += 500) {
       publish(
@@ -71,9 +71,7 @@ public class ConsumeBenchmark extends TwinboxTest {
               .limit(500)
               .toList());
     }
-    while (count("effect") < messages) {
-      TimeUnit.MILLISECONDS.sleep(200);
-    }
+    eventually().pollInterval(200, TimeUnit.MILLISECONDS).until(() -> count("effect") >= messages);
     return jdbc.queryForObject(
         "SELECT count(*) / extract(epoch FROM max(at) - min(at)) FROM (SELECT at FROM effect ORDER BY at OFFSET ?) AS e",
         Double.class,

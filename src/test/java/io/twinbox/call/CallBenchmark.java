@@ -49,9 +49,9 @@ public final class CallBenchmark extends TwinboxTest {
                 .limit(500)
                 .toList());
       }
-      while (count("charge") < messages) {
-        TimeUnit.MILLISECONDS.sleep(200);
-      }
+      eventually()
+          .pollInterval(200, TimeUnit.MILLISECONDS)
+          .until(() -> count("charge") >= messages);
       System.out.printf(
           "Round %d: %.2f ms java, %.2f ms postgres, %,.0f messages per second%n",
           round,

@@ -156,7 +156,16 @@ class CallProcessTest extends TwinboxTest {
     }
     eventually()
         .atMost(Duration.ofMinutes(5))
-        .until(() -> count("charge") >= invoices.size() && backlog() == 0);
+        .untilAsserted(
+            () -> {
+              assertThat(count("charge"))
+                  .as(
+                      "charges, while these wait: %s",
+                      jdbc.queryForList(
+                          "SELECT idempotency_key, attempts, failures, due_at, reason FROM transactional_inbox_dead_letter LIMIT 5"))
+                  .isGreaterThanOrEqualTo(invoices.size());
+              assertThat(backlog()).as("messages in Pub/Sub").isZero();
+            });
 
     System.out.printf(
         "%,d invoices, %,d requests, %,d charges%n",
