@@ -35,6 +35,7 @@ class CallTable implements DisposableBean {
   private final String answer = SqlResources.read("sql/call/answer.sql");
   private final String begin = SqlResources.read("sql/call/begin.sql");
   private final String end = SqlResources.read("sql/call/end.sql");
+  private final String isApplied = SqlResources.read("sql/call/is-applied.sql");
   private final String keepPauseShort = SqlResources.read("sql/call/keep-pause-short.sql");
   private final String wake = SqlResources.read("sql/call/wake.sql");
   private final BlockingQueue<Beginning> beginning = new LinkedBlockingQueue<>();
@@ -102,6 +103,10 @@ class CallTable implements DisposableBean {
     } catch (RuntimeException | Error e) {
       all.forEach(message -> message.known.completeExceptionally(e));
     }
+  }
+
+  boolean isApplied(String key) {
+    return jdbc.queryForObject(isApplied, Map.of("consumer", consumer, "key", key), Boolean.class);
   }
 
   /** Returns null if no operator has given an answer. */

@@ -90,7 +90,7 @@ public class Calls implements DisposableBean {
           orderingKey,
           () -> {
             try {
-              PubsubMessage answered = brake.begin(running) ? withAnswer(message) : message;
+              PubsubMessage answered = awaitTurn(message, running) ? withAnswer(message) : message;
               (orderingKey.isEmpty() ? together : alone).receiveMessage(answered, reply);
             } catch (RuntimeException | Error e) {
               FAILURE.set(e);
@@ -100,6 +100,14 @@ public class Calls implements DisposableBean {
             }
           });
     };
+  }
+
+  /**
+   * Duplicates and messages without a key skip the brake: they make no call that could release it.
+   */
+  private boolean awaitTurn(PubsubMessage message, BooleanSupplier running) {
+    String key = keys.of(message.getAttributesMap());
+    return key == null || (brake.isAway() && table.isApplied(key)) || brake.begin(running);
   }
 
   private PubsubMessage withAnswer(PubsubMessage message) {

@@ -190,6 +190,27 @@ class CallTest extends TwinboxTest {
     awaitCharges(300);
   }
 
+  /** They make no call, so they would never find out that it is back. */
+  @Test
+  void duplicatesDoNotWaitForTheProvider() {
+    invoice("INV-1");
+    awaitCharges(1);
+    List<Brake> brakes = running().stream().map(pod -> pod.getBean(Calls.class).brake).toList();
+    for (Brake brake : brakes) {
+      while (!brake.isAway()) {
+        brake.end(true);
+      }
+    }
+    try {
+      IntStream.range(0, 200).forEach(i -> invoice("INV-1", i % 2 == 0 ? "" : "key " + i));
+
+      awaitCharges(1);
+      assertThat(provider.requests()).hasSize(1);
+    } finally {
+      brakes.forEach(brake -> brake.end(false));
+    }
+  }
+
   @Test
   void aRefusedCallIsRepeatedWithANewKey() {
     provider.answerWith(request -> new Answer(402, "{\"error\": {\"code\": \"card_declined\"}}"));
