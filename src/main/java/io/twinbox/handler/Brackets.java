@@ -24,5 +24,9 @@ final class Brackets {
             "a square bracket is missing in `%s`".formatted(field.group()));
       }
     }
+    // Fields can be nested: go on with those around the ones just checked.
+    if (field.find(0)) {
+      requirePairs(camel, field.replaceAll("..."));
+    }
   }
 }
