@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.twinbox.local.pubsub.LocalPubSubFaults;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,23 @@ class DispatchTest extends OutboxTestBase {
     assertThat(message.getAttributesMap())
         .isEqualTo(Map.of("type", "issued", "outbox_id", id.toString()));
     assertThat(count("pubsub_outbox_status WHERE state = 'published'")).isEqualTo(1_201);
+  }
+
+  @Test
+  void eventsKeepTheirOwnAttributesAndOneOfAlmostTenMegabytesIsPublishedToo() {
+    List<UUID> ids =
+        jdbc.queryForList(
+            """
+            SELECT outbox_put('orders', repeat('x', size), jsonb_build_object('size', CAST(size AS text)))
+            FROM unnest(ARRAY[1, 2, 1, 9900000]) AS size
+            """,
+            UUID.class);
+
+    awaitEmptyQueue();
+
+    assertThat(ids)
+        .extracting(id -> published(id).get(0).getAttributesOrThrow("size"))
+        .containsExactly("1", "2", "1", "9900000");
   }
 
   @Test
