@@ -401,17 +401,20 @@ abstract class ConsumeSpec extends TwinboxTest {
     try (Connection other = dataSource(databaseUrl).getConnection();
         Statement statement = other.createStatement()) {
       statement.execute("SELECT pg_advisory_lock(2)");
-      publish("ended", key("k"));
-      publish("locked", key("l"));
-      eventually()
-          .until(
-              () -> {
-                jdbc.execute(
-                    "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at BETWEEN"
-                        + " now() + interval '1 s' AND now() + interval '50 s'");
-                return count("effect") == 2;
-              });
+      // One at a time: in a batch, the failure of one would repeat the call of the other.
+      for (String text : List.of("ended", "locked")) {
+        publish(text, key(text));
+        eventually()
+            .until(
+                () -> {
+                  jdbc.execute(
+                      "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at BETWEEN"
+                          + " now() + interval '1 s' AND now() + interval '50 s'");
+                  return effects().contains(text);
+                });
+      }
     }
+    assertThat(count("effect")).isEqualTo(2);
     assertThat(calls("ended")).isEqualTo(5);
     assertThat(calls("locked")).isEqualTo(5);
   }
