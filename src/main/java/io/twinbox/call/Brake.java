@@ -17,6 +17,7 @@ final class Brake {
   private int outages;
   private long firstOutage;
   private long nextCall;
+  private long nextFreshMessage;
 
   /** Whether there has been no answer for some calls, or for some time. */
   synchronized boolean isAway() {
@@ -34,10 +35,11 @@ final class Brake {
     return true;
   }
 
-  /** Waits until a call may begin. Returns false if the process stops. */
+  /** Waits until a fresh message may begin its call. Returns false if the process stops. */
   synchronized boolean begin(BooleanSupplier running) {
     while (running.getAsBoolean()) {
-      if (tryBegin()) {
+      if ((!isAway() || now() >= nextFreshMessage) && tryBegin()) {
+        nextFreshMessage = nextCall;
         return true;
       }
       try {
@@ -48,6 +50,14 @@ final class Brake {
       }
     }
     return false;
+  }
+
+  /**
+   * Leaves an unused turn to the stored messages. If all fresh ones wait behind them, only they can
+   * find out that the service is back.
+   */
+  synchronized void passTurn() {
+    nextCall = now();
   }
 
   /** Returns whether the service is back after it was away. */

@@ -35,7 +35,7 @@ class CallTable implements DisposableBean {
   private final String answer = SqlResources.read("sql/call/answer.sql");
   private final String begin = SqlResources.read("sql/call/begin.sql");
   private final String end = SqlResources.read("sql/call/end.sql");
-  private final String isApplied = SqlResources.read("sql/call/is-applied.sql");
+  private final String makesNoCall = SqlResources.read("sql/call/makes-no-call.sql");
   private final String keepPauseShort = SqlResources.read("sql/call/keep-pause-short.sql");
   private final String wake = SqlResources.read("sql/call/wake.sql");
   private final BlockingQueue<Beginning> beginning = new LinkedBlockingQueue<>();
@@ -105,8 +105,11 @@ class CallTable implements DisposableBean {
     }
   }
 
-  boolean isApplied(String key) {
-    return jdbc.queryForObject(isApplied, Map.of("consumer", consumer, "key", key), Boolean.class);
+  boolean makesNoCall(String key, String orderingKey) {
+    return jdbc.queryForObject(
+        makesNoCall,
+        Map.of("consumer", consumer, "key", key, "orderingKey", orderingKey),
+        Boolean.class);
   }
 
   /** Returns null if no operator has given an answer. */

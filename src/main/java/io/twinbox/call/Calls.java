@@ -103,11 +103,15 @@ public class Calls implements DisposableBean {
   }
 
   /**
-   * Duplicates and messages without a key skip the brake: they make no call that could release it.
+   * Returns whether the message may make its call. Those that have none to make do not wait for the
+   * service.
    */
   private boolean awaitTurn(PubsubMessage message, BooleanSupplier running) {
     String key = keys.of(message.getAttributesMap());
-    return key == null || (brake.isAway() && table.isApplied(key)) || brake.begin(running);
+    if (key == null || (brake.isAway() && table.makesNoCall(key, message.getOrderingKey()))) {
+      return false;
+    }
+    return brake.begin(running);
   }
 
   private PubsubMessage withAnswer(PubsubMessage message) {
@@ -160,13 +164,12 @@ public class Calls implements DisposableBean {
       Map<String, String> attributes, String orderingKey, Consumer<Message> request) {
     String key = keys.of(attributes);
     Known known = key == null ? null : table.begin(key, orderingKey);
-    if (known == null) {
-      return null;
-    }
-    if (known.answer() != null) {
-      return known.answer();
+    if (known == null || known.answer() != null) {
+      brake.passTurn();
+      return known == null ? null : known.answer();
     }
     if (known.forgotten()) {
+      brake.passTurn();
       throw new CallException(
           false,
           true,

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +96,19 @@ class CallTableTest extends TwinboxTest {
     assertThat(table.begin("never-made", null)).returns("never-made/2", Known::key);
     assertThat(count("transactional_inbox_dead_letter WHERE replay")).isEqualTo(3);
     assertThat(count("twinbox_audit")).isEqualTo(3);
+  }
+
+  @Test
+  void aMessageWaitsForTheServiceOnlyIfTheOneBeforeItDoes() {
+    store("waits", 0, 7, "tomorrow");
+    store("is being tried", 1, 7, "tomorrow");
+    store("refused", 2, 2, "tomorrow");
+    store("dead", 1, 1, "infinity");
+    jdbc.update("UPDATE transactional_inbox_dead_letter SET ordering_key = idempotency_key");
+
+    assertThat(List.of("", "waits", "is being tried", "refused", "dead"))
+        .filteredOn(orderingKey -> table.makesNoCall("next", orderingKey))
+        .containsExactly("refused", "dead");
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.call.CallTable.Known;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.consume.MessageKey;
 import io.twinbox.consume.Messages;
@@ -51,6 +52,30 @@ class CallsTest {
 
     verifyNoInteractions(table, route);
     assertThat(exchange.getVariable(Calls.RESPONSE)).isNull();
+  }
+
+  @Test
+  void duringAnOutageAMessageThatIsHeldBackLeavesItsTurnToAStoredOne() throws Exception {
+    when(keys.of(any())).thenReturn("held back");
+    while (!calls.brake.isAway()) {
+      calls.brake.end(true);
+    }
+    BlockingQueue<PubsubMessage> heldBack = new LinkedBlockingQueue<>();
+    calls
+        .before(null, (message, reply) -> heldBack.add(message), () -> true)
+        .receiveMessage(PubsubMessage.newBuilder().setOrderingKey("customer").build(), null);
+    assertThat(heldBack.poll(1, TimeUnit.MINUTES)).isNotNull();
+
+    when(keys.of(any())).thenReturn("stored");
+    when(table.begin("stored", null)).thenReturn(new Known("stored", null, null, false, false));
+    when(route.run(any(), any())).thenReturn("paid");
+    Exchange stored = new DefaultExchange(new DefaultCamelContext());
+    stored.setProperty("deadLetterId", 17L);
+    Messages.copy(PubsubMessage.getDefaultInstance(), stored.getMessage());
+    calls.call(stored);
+
+    assertThat(stored.getVariable(Calls.RESPONSE)).isEqualTo("paid");
+    assertThat(calls.brake.isAway()).isFalse();
   }
 
   @Test
