@@ -166,7 +166,7 @@ record EndpointCheck(
       checkBody(step, '#', true);
     } else {
       Statement statement = Statement.of(sql.getQuery(), camel, step);
-      statement.placeholders().all().forEach(value -> Brackets.requirePairs(camel, value.name()));
+      findings.addAll(statement.checkBrackets(camel));
       findings.addAll(statement.checkValues());
       findings.addAll(statement.check(database));
       // What was checked is what runs.

@@ -140,6 +140,18 @@ record Statement(
     return findings;
   }
 
+  List<Finding> checkBrackets(CamelContext camel) {
+    List<Finding> findings = new ArrayList<>();
+    for (Placeholders.Placeholder value : placeholders.all()) {
+      try {
+        Brackets.requirePairs(camel, value.name());
+      } catch (IllegalArgumentException e) {
+        findings.add(at(value.start(), e.getMessage(), "Add it."));
+      }
+    }
+    return findings;
+  }
+
   /** Returns where a comment begins that has no line after it, or -1. */
   private int openComment() {
     String sql = text.toString();

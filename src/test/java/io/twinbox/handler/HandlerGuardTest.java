@@ -152,6 +152,15 @@ class HandlerGuardTest {
   }
 
   @Test
+  void eachMissingBracketIsReportedAtItsLineOfTheStatement() throws Exception {
+    assertThat(
+            checkStatement("-- Posts it.\nSELECT :#${body[a},\n:#${body[b]},\n:#${body[c}").lines())
+        .containsExactly(
+            "post.sql:2: a square bracket is missing in `${body[a}`. Add it.",
+            "post.sql:4: a square bracket is missing in `${body[c}`. Add it.");
+  }
+
+  @Test
   void jsonOperatorsThatJdbcTakesForParametersAreReported() throws Exception {
     String expected = "post.sql:2: the operator `?` would be taken for a parameter. Write `??`.";
     assertThat(checkStatement("SELECT\n:#id, a ? b FROM c")).isEqualTo(expected);
