@@ -102,8 +102,8 @@ public final class DispatchBenchmark implements AutoCloseable {
       }
     }
     System.out.printf(
-        "%n%,d events of %,d bytes, median of %d rounds, machine's load %.1f%n",
-        events, bytes, rounds, load());
+        "%n%,d events of %,d bytes, %s, machine's load %.1f%n",
+        events, bytes, rounds == 1 ? "one round" : "median of " + rounds + " rounds", load());
     System.out.printf(
         "%-22s %9s %7s %9s   CPU seconds per 100,000%n", "", "events/s", "ratio", "peak MiB");
     double reference = median(results.get(HAND_TUNED)).rate();

@@ -47,6 +47,11 @@ public final class TwinboxProcess implements AutoCloseable {
         name, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toString()));
   }
 
+  /** A JVM with these arguments. */
+  public static Launch java(String name, String... arguments) {
+    return new Launch(name, List.of(arguments));
+  }
+
   /** The compiled classes and their dependencies, without the tests. */
   public static Launch classes(String name) {
     // These tests do not measure speed, and leave more of the machine to others this way.
