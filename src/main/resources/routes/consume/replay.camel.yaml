@@ -3,6 +3,7 @@
     description: Tries stored messages again when they are due or an operator wants it
     note: >-
       A stored message is deleted by the statement that takes its key, in the transaction of the effect.
+      A poll waits until its messages are applied, so that the next poll finds those behind them.
     from:
       id: replay-poll
       uri: scheduler
@@ -10,6 +11,7 @@
         name: replay
         delay: 250
         greedy: true
+        synchronous: true
         poolSize: "{{twinbox.consume.concurrency}}"
         scheduler.concurrentConsumers: "{{twinbox.consume.concurrency}}"
         pollStrategy: "#bean:replayPolls"

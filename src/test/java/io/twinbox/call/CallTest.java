@@ -65,6 +65,7 @@ class CallTest extends TwinboxTest {
         "TRUNCATE charge, transactional_inbox, transactional_inbox_call,"
             + " transactional_inbox_dead_letter");
     provider.reset();
+    running().forEach(pod -> pod.getBean(Calls.class).brake.end(false));
   }
 
   private void invoice(String id) {
@@ -135,6 +136,27 @@ class CallTest extends TwinboxTest {
     }
     provider.release();
     awaitCharges(64);
+  }
+
+  /** Taking a message counts as an attempt, even if it then only waits for a thread. */
+  @Test
+  void storedMessagesAreTakenNoFasterThanTheyAreApplied() {
+    provider.hold();
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter
+          (consumer, idempotency_key, message_id, payload, attributes, published_at, reason, attempts, failures, due_at)
+        SELECT 'ledger', i, i, convert_to(format('{"invoice_id": "%s", "total": "1.00"}', i), 'UTF8'),
+               json_build_object('outbox_id', CAST(i AS text)), now(), '', 0, 1, now()
+        FROM generate_series(1, 300) AS i
+        """);
+    String taken = "transactional_inbox_dead_letter WHERE attempts > 0";
+    eventually().until(() -> provider.requests().size() >= 64 && count(taken) >= 256);
+    long whileHeld = count(taken);
+    provider.release();
+
+    awaitCharges(300);
+    assertThat(whileHeld).as("16 for each of the two pods' 8 threads").isEqualTo(256);
   }
 
   /** Returns the id of a dead letter whose replay fails only because the provider is away. */
