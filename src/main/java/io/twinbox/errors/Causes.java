@@ -36,7 +36,7 @@ public final class Causes {
       return "there is no class " + root.getMessage();
     }
     if (root.getMessage() != null) {
-      return root.getMessage();
+      return ExpressionErrors.withoutValues(root.getMessage(), exception);
     }
     // The driver says more than an EOFException.
     return Throwables.getCausalChain(exception).stream()
