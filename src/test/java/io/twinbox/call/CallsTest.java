@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.camel.Exchange;
 import org.apache.camel.impl.DefaultCamelContext;
 import org.apache.camel.support.DefaultExchange;
@@ -65,6 +66,8 @@ class CallsTest {
         .before(null, (message, reply) -> heldBack.add(message), () -> true)
         .receiveMessage(PubsubMessage.newBuilder().setOrderingKey("customer").build(), null);
     assertThat(heldBack.poll(1, TimeUnit.MINUTES)).isNotNull();
+    BooleanSupplier triesOnce = List.of(true, false).iterator()::next;
+    assertThat(calls.brake.begin(triesOnce)).as("the next fresh one stays in Pub/Sub").isFalse();
 
     when(keys.of(any())).thenReturn("stored");
     when(table.begin("stored", null)).thenReturn(new Known("stored", null, null, false, false));
