@@ -1,5 +1,5 @@
 -- Returns whether a fresh message would make no call even if the service were back: it has taken effect, or waits behind a message of
--- its ordering key that is dead or has failed for other reasons. An attempt that is still running counts as one.
+-- its ordering key that is dead or has failed for other reasons. One attempt proves nothing: it may still be running.
 SELECT EXISTS (
     SELECT
     FROM transactional_inbox

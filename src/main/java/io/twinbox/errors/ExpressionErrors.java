@@ -4,7 +4,7 @@ import com.google.common.base.Throwables;
 import java.util.regex.Pattern;
 import org.apache.camel.TypeConversionException;
 
-/** Takes values out of the errors of Camel's expressions, which quote up to a whole payload. */
+/** Removes values from Camel's expression errors, which can quote a whole payload. */
 final class ExpressionErrors {
 
   private static final Pattern NO_ELEMENT =
