@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** What V6 does with messages that wait, in interleavings that are rare in a running system. */
 class StoredMessagesTest extends TwinboxTest {
@@ -105,6 +107,33 @@ class StoredMessagesTest extends TwinboxTest {
     assertThat(take()).isEmpty();
     applied("dead");
     assertThat(take()).containsExactly("third");
+  }
+
+  @Test
+  void thousandsBehindADeadLetterAreNotReadForMessagesOfOtherKeys() throws Exception {
+    store("dead", "'infinity'");
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter
+          (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, ordering_key, due_at)
+        SELECT 'ledger', i, i, '', '{}', '', 0, 'C', NULL FROM generate_series(1, 5000) AS i;
+        ANALYZE transactional_inbox_dead_letter
+        """);
+    try (Connection connection = dataSource(databaseUrl).getConnection()) {
+      connection.setAutoCommit(false);
+      JdbcTemplate consumer = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+      // After ten times, the driver has prepared the statement and PostgreSQL keeps its plan.
+      for (int i = 0; i < 20; i++) {
+        consumer.queryForMap(
+            SqlResources.read("sql/consume/take-key.sql"), "ledger", "fresh " + i, "D");
+      }
+
+      assertThat(
+              consumer.queryForObject(
+                  "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relname = 'transactional_inbox_dead_letter'",
+                  Long.class))
+          .isLessThan(100);
+    }
   }
 
   /** An outage of days, with hundreds of failures. */
