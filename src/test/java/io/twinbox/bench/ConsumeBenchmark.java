@@ -34,7 +34,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Compares how many messages per second consume applies with a consumer as teams write it by hand.
  * Both run the statements of topics/invoices. They take turns, and each keeps running in between:
- * it takes some 100,000 messages until the JVM has compiled everything. Arguments: messages per
+ * it takes some 200,000 messages until the JVM has compiled everything. Arguments: messages per
  * turn, rounds.
  */
 public class ConsumeBenchmark extends TwinboxTest {
@@ -42,7 +42,7 @@ public class ConsumeBenchmark extends TwinboxTest {
   /** The default of twinbox.consume.concurrency. */
   private static final int THREADS = 8;
 
-  private static final int WARM_UP_ROUNDS = 6;
+  private static final int WARM_UP_ROUNDS = 12;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Random random = new Random(1);
@@ -60,14 +60,17 @@ public class ConsumeBenchmark extends TwinboxTest {
 
   public static void main(String[] arguments) throws Exception {
     int messages = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 8_000;
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
+    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;
     Load usual = new Load(5_000, false);
     ConsumeBenchmark byHand = new ConsumeBenchmark().startByHand(false);
     ConsumeBenchmark twinbox = new ConsumeBenchmark().startTwinbox(false, 1);
+    System.out.print("Ratios during the warm-up:");
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
-      byHand.rate(usual, 5_000);
-      twinbox.rate(usual, 15_000);
+      double hand = byHand.rate(usual, 6_000);
+      System.out.printf(" %.2f", twinbox.rate(usual, 15_000) / hand);
+      awaitCompiler();
     }
+    System.out.println();
     compare("Default settings, loopback", byHand, twinbox, usual, messages, rounds);
 
     ConsumeBenchmark farByHand = new ConsumeBenchmark().startByHand(true);
@@ -82,7 +85,22 @@ public class ConsumeBenchmark extends TwinboxTest {
     for (ConsumeBenchmark consumer : List.of(twinbox, far, shared)) {
       consumer.stopEverything();
     }
+    byHand.pool.close();
+    farByHand.pool.close();
     System.exit(0);
+  }
+
+  /** Under full load, the optimizing compiler gets too little of two processors to catch up. */
+  private static void awaitCompiler() {
+    long[] millis = {0};
+    eventually()
+        .pollInterval(1, TimeUnit.SECONDS)
+        .until(
+            () -> {
+              long before = millis[0];
+              millis[0] = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+              return millis[0] - before < 100;
+            });
   }
 
   private static void compare(
@@ -108,7 +126,7 @@ public class ConsumeBenchmark extends TwinboxTest {
         median[0],
         results.get(0)[0],
         results.get(rounds - 1)[0],
-        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+        Pod.machineLoad());
   }
 
   /** Messages per second by the database's clock, without the first tenth. */
@@ -145,6 +163,7 @@ public class ConsumeBenchmark extends TwinboxTest {
         "spring.datasource.url=" + url(far),
         "spring.jmx.enabled=true",
         "spring.jmx.unique-names=true",
+        "management.metrics.use-global-registry=false",
         "twinbox.consume.batch-size=" + batchSize);
     return this;
   }
