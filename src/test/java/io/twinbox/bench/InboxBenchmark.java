@@ -34,7 +34,10 @@ public final class InboxBenchmark extends TwinboxTest {
         keys,
         keys);
     jdbc.execute("VACUUM ANALYZE transactional_inbox");
-    start("consume", "twinbox.topic-dir=topics/invoices");
+    start(
+        "consume",
+        "twinbox.topic-dir=topics/invoices",
+        "management.metrics.use-global-registry=false");
   }
 
   public static void main(String[] arguments) throws Exception {
