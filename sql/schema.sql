@@ -143,8 +143,10 @@ CREATE TABLE transactional_inbox_call (
   -- A hash of the call.camel.yaml that made the open calls. Another route may send another key, so it does not repeat them.
   -- NULL if 0.3.0 made them.
   route_version text,
-  -- When the latest attempt began.
+  -- When the latest attempt of a pod of 0.4.0 began.
   last_called_at timestamptz,
+  -- When each attempt began that has not ended. That of a process that has died counts for 10 minutes.
+  running timestamptz[] NOT NULL DEFAULT '{}'::timestamp with time zone[],
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 
@@ -189,7 +191,7 @@ CREATE TABLE transactional_inbox_dead_letter (
   CONSTRAINT transactional_inbox_dead_letter_pkey PRIMARY KEY (id),
   CONSTRAINT transactional_inbox_dead_letter_once UNIQUE (consumer, dead_letter_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
-CREATE CONSTRAINT TRIGGER transactional_inbox_dead_letter_wake_next AFTER DELETE OR UPDATE OF discarded_at ON transactional_inbox_dead_letter DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (old.ordering_key IS NOT NULL) EXECUTE FUNCTION inbox_wake_next();
+CREATE CONSTRAINT TRIGGER transactional_inbox_dead_letter_wake_next AFTER DELETE OR UPDATE OF discarded_at ON transactional_inbox_dead_letter DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (old.ordering_key IS NOT NULL AND current_setting('twinbox.took_next_of'::text, true) IS DISTINCT FROM old.id::text) EXECUTE FUNCTION inbox_wake_next();
 CREATE INDEX transactional_inbox_dead_letter_discarded ON transactional_inbox_dead_letter (consumer, discarded_at) WHERE discarded_at IS NOT NULL AND erased_at IS NULL;
 CREATE INDEX transactional_inbox_dead_letter_due ON transactional_inbox_dead_letter (consumer, (
 CASE
@@ -296,7 +298,7 @@ SELECT l.id,
        CASE
          -- 0.3.0 keeps a response among the attributes.
          WHEN c.answer IS NOT NULL OR strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out'
-         WHEN c.last_called_at > greatest(l.last_dead_at, now() - interval '10 minutes') THEN 'in flight'
+         WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN 'in flight'
          WHEN c.open_calls > 0 THEN 'unknown'
          WHEN c.open_calls = 0 THEN 'not carried out'
        END AS call_state,
@@ -412,10 +414,29 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 --   Applies a stored message with the response that its call had, as an operator has found it at the service.
 --   Defined in V7, V9.
 
+-- call_begin(its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval) RETURNS TABLE(call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
+--   Records that an attempt to make a message's call begins, and returns what is known of earlier ones. No row if there is
+--   nothing to call: the message has taken effect or is discarded, is a fresh duplicate of one that is tried again, or has
+--   to wait for an earlier one of its ordering key.
+--   Defined in V15.
+
+-- call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz) RETURNS boolean
+--   Whether a process may be making a call right now.
+--   Defined in V15.
+
+-- call_prevent(its_consumer text, its_key text) RETURNS boolean
+--   A step of inbox_discard and twinbox_erase. Keeps a message's call from beginning until the transaction ends. Returns
+--   false if it is in flight already.
+--   Defined in V15.
+
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
 --   Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
 --   whose outcome is unknown.
 --   Defined in V7, V9.
+
+-- inbox_analyze() RETURNS void
+--   Analyzes the tables of stored messages and calls if they have doubled in size. Autovacuum would take up to a minute.
+--   Defined in V16.
 
 -- inbox_assign_key(id bigint, key text, reason text) RETURNS bigint
 --   Gives a dead letter that came without a key the key of its event, so that it can be replayed. Call it again to correct
@@ -428,8 +449,8 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 
 -- inbox_discard(ids bigint[], reason text) RETURNS bigint
 --   Discards dead letters and other stored messages. They never take effect, and no longer hold back later ones of their
---   ordering key.
---   Defined in V4, V6.
+--   ordering key. Skips those whose call is in flight.
+--   Defined in V4, V6, V15.
 
 -- inbox_discard_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
@@ -591,4 +612,4 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
 --   Their ids stay, so those that have not taken effect never do.
---   Defined in V10.
+--   Defined in V10, V15.

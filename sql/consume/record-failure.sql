@@ -1,15 +1,16 @@
--- Records why a stored message failed again, and when to try it next. Its attempt was counted when it was taken. Runs after the rollback.
+-- Records why a stored message failed again, and when to try it next. Runs after the rollback.
+-- take.sql has counted its attempt already. take-stored.sql has not, but takes only messages that have had none.
 UPDATE transactional_inbox_dead_letter
 SET attempts = CASE
-                 WHEN :#attempts > 0 THEN attempts
+                 WHEN :#attempts > 0 THEN greatest(attempts, 1)
                  -- A dead letter that is replayed has another attempt, too.
-                 ELSE least(attempts, CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
+                 ELSE least(greatest(attempts, 1), CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
                END,
     failures = least(failures + 1, :#maxFailures),
     reason = left(:#reason, 4000),
     last_dead_at = now(),
     due_at = CASE
-               WHEN :#dead OR :#attempts > 0 AND attempts >= CAST(:#${properties:twinbox.consume.max-attempts} AS int)
+               WHEN :#dead OR :#attempts > 0 AND greatest(attempts, 1) >= CAST(:#${properties:twinbox.consume.max-attempts} AS int)
                  THEN 'infinity'
                ELSE greatest(inbox_next_attempt(least(failures + 1, :#maxFailures)), now() + :#minPause * interval '1 millisecond')
              END,

@@ -26,6 +26,8 @@ taken AS (
   ON CONFLICT ON CONSTRAINT transactional_inbox_pkey DO NOTHING
   RETURNING idempotency_key
 )
-SELECT position, key IN (SELECT idempotency_key FROM taken) AND position = min(position) OVER (PARTITION BY key) AS is_new
+SELECT position, key IN (SELECT idempotency_key FROM taken) AND position = min(position) OVER (PARTITION BY key) AS is_new,
+       EXISTS (SELECT FROM transactional_inbox_call WHERE consumer = :consumer AND idempotency_key = key OFFSET 0) AS has_call,
+       (SELECT set_config('lock_timeout', '0', true))
 FROM message
 ORDER BY position

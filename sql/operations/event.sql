@@ -10,14 +10,18 @@ SELECT wanted.id,
          ELSE 'not in this database'
        END || CASE WHEN s.topic_name <> :topic THEN '. To repair it, set TOPIC_NAME=' || s.topic_name ELSE '' END AS outbox,
        CASE
-         WHEN l.state = 'discarded' THEN 'discarded'
+         WHEN l.state = 'discarded' THEN 'discarded' || CASE l.call_state
+           WHEN 'carried out' THEN ', but its call took effect'
+           WHEN 'unknown' THEN ', but its call may have taken effect'
+           ELSE ''
+         END
          WHEN i.consumer IS NOT NULL THEN 'applied'
-         WHEN l.state = 'held back' THEN 'waits for an earlier message of the same ordering key'
          WHEN l.call_state = 'in flight' THEN 'its call is in flight. Try again when it has ended'
+         WHEN l.state = 'held back' THEN 'waits for an earlier message of the same ordering key'
          WHEN l.replay OR l.state = 'due' THEN 'will be tried again at once'
          WHEN l.id IS NOT NULL THEN CASE
            WHEN l.state = 'retrying' AND l.call_state = 'unknown'
-             THEN 'failed, will be tried again with the same key. To settle its call, look at the service, then run call-answer or call-never-made'
+             THEN 'failed, will be tried again with the same key. If the service has carried out its call, you can run call-answer'
            WHEN l.state = 'retrying' THEN 'failed, will be tried again'
            WHEN l.key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
            WHEN l.call_state = 'not carried out' THEN 'dead letter whose call was refused. Run call-repeat, inbox-replay or inbox-discard'

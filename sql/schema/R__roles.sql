@@ -19,14 +19,14 @@ BEGIN
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
-             WHEN p.proname = 'inbox_key_is_free' THEN 'twinbox_consume'
+             WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
              -- The first version had a role for people who repair.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
            END
     FROM pg_proc AS p
     WHERE p.pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND p.proname IN (
-        'outbox_put', 'pubsub_outbox_enqueue', 'inbox_key_is_free', 'inbox_wake_next',
+        'outbox_put', 'pubsub_outbox_enqueue', 'inbox_key_is_free', 'inbox_wake_next', 'inbox_analyze',
         'outbox_replay', 'outbox_discard', 'outbox_republish', 'inbox_replay', 'inbox_discard', 'inbox_assign_key',
         'produce_set_watermark', 'produce_clear_rejects', 'twinbox_audit_add', 'call_repeat', 'call_answer',
         'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls',

@@ -22,15 +22,8 @@
                   steps:
                     - process:
                         id: attempt-answer
-                        description: Calls the external service through direct:call, unless its response is known
+                        description: Calls the external service through direct:call, unless its response is known, and waits for a free transaction
                         ref: callStep
-                    - throttle:
-                        id: attempt-concurrency
-                        description: There are more calls at once than transactions
-                        mode: ConcurrentRequests
-                        expression:
-                          constant:
-                            expression: "{{twinbox.consume.concurrency}}"
               - to:
                   id: attempt-apply
                   uri: direct:apply
@@ -42,11 +35,7 @@
                 exception:
                   - java.lang.Exception
                 steps:
-                  - bean:
-                      id: attempt-describe
-                      description: The message as it was received, and why it is stored. In a shared transaction, throws the failure instead
-                      ref: deadLetters
-                      method: describe
-                  - to:
+                  - process:
                       id: attempt-store
-                      uri: direct:dead-letter
+                      description: Sends the message to direct:dead-letter until it is stored. In a shared transaction, throws the failure instead
+                      ref: deadLetters

@@ -2,8 +2,8 @@
     id: replay
     description: Tries stored messages again when they are due or an operator wants it
     note: >-
-      A stored message is deleted by the statement that takes its key, in the transaction of the effect.
-      The poll strategy waits until there is reason to look, and a worker is free.
+      A stored message is deleted in the transaction of the effect. That transaction
+      also takes the next one of its ordering key. The poll strategy waits until there is reason to look, and for a turn.
     from:
       id: replay-poll
       uri: scheduler

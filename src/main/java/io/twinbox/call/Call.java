@@ -90,7 +90,8 @@ final class Call {
           effective,
           (step == null ? "" : step + ": ") + HttpFailure.describe(failure),
           HttpFailure.status(failure),
-          HttpFailure.retryAfter(failure));
+          HttpFailure.retryAfter(failure),
+          HttpFailure.isFinal(failure));
     }
   }
 

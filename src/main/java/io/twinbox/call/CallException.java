@@ -9,16 +9,19 @@ public final class CallException extends RuntimeException {
   private final boolean effective;
   private final int status;
   private final Duration retryAfter;
-
-  CallException(boolean outage, boolean effective, String message) {
-    this(outage, effective, message, 0, Duration.ZERO);
-  }
+  private final boolean isFinal;
 
   CallException(
-      boolean outage, boolean effective, String message, int status, Duration retryAfter) {
+      boolean outage,
+      boolean effective,
+      String message,
+      int status,
+      Duration retryAfter,
+      boolean isFinal) {
     super(message);
     this.status = status;
     this.retryAfter = retryAfter;
+    this.isFinal = isFinal;
     this.outage = outage;
     this.effective = effective;
   }
@@ -36,6 +39,11 @@ public final class CallException extends RuntimeException {
   /** The HTTP status that failed the call, or 0 if there was no response. */
   int status() {
     return status;
+  }
+
+  /** Whether the service has failed, and says that repeating the request will not help. */
+  boolean isFinal() {
+    return isFinal;
   }
 
   /** How long the service asked to wait, or zero. */

@@ -30,8 +30,7 @@ public class Calls {
   /** The variable that holds the response in {@code handle.camel.yaml}. */
   public static final String RESPONSE = "response";
 
-  /** How many requests a process makes at once. */
-  public static final int AT_ONCE = HttpSteps.MAX_CONNECTIONS;
+  static final String SETTLE = "Look at the service, then run call-answer or call-never-made";
 
   /**
    * What a call needs to know of its message.
@@ -39,10 +38,8 @@ public class Calls {
    * @param key null if it has none
    * @param waitsFor the ordering key whose stored messages come first, or null
    * @param failedAt when its last attempt failed, or null
-   * @param response one that it has brought along, or null
    */
-  public record Event(
-      String key, String waitsFor, boolean stored, Instant failedAt, String response) {}
+  public record Event(String key, String waitsFor, boolean stored, Instant failedAt) {}
 
   private final CallRoute route;
   private final CallTable table;
@@ -81,49 +78,54 @@ public class Calls {
   }
 
   /**
-   * Returns the response, or null if the message is a duplicate or has to wait.
+   * Makes the call, unless its response is known, or the message is a duplicate or has to wait.
    *
    * @param request copies the message into that of the route
    */
-  public String call(Event event, Consumer<Message> request) {
+  public void call(Event event, CallOutcome outcome, Consumer<Message> request) {
     RouteVersion version = routeVersion;
     Known known = event.key == null || version == null ? null : table.begin(event, version);
-    // An operator may have corrected the response.
-    String response = known == null || known.answer() == null ? event.response : known.answer();
-    if (known == null || response != null) {
-      pace.passTurn(event.stored);
-      return response;
+    if (known != null) {
+      outcome.began = known.began();
+      // An operator may have corrected the response.
+      outcome.response = known.answer() == null ? outcome.response : known.answer();
     }
-    if (known.forgotten() || known.routeChanged()) {
+    if (known == null || outcome.response != null) {
+      pace.passTurn(event.stored);
+    } else if (known.forgotten() || known.routeChanged()) {
       pace.passTurn(event.stored);
       throw new RetryException(
           Retry.NEVER,
-          "The call with key %s may have taken effect at %s, and %s. Look at the service, then run call-answer or call-never-made"
+          "The call with key %s may have taken effect at %s, and %s. %s"
               .formatted(
                   known.key(),
                   known.firstMade(),
                   known.forgotten()
                       ? "the service may have forgotten the key"
-                      : "call.camel.yaml or Twinbox has changed since, so a repeat may have another key"));
+                      : "call.camel.yaml or Twinbox has changed since, so a repeat may have another key",
+                  SETTLE));
+    } else {
+      request(event, known, outcome, request);
     }
-    return request(event, known, request);
   }
 
-  private String request(Event event, Known known, Consumer<Message> request) {
+  private void request(Event event, Known known, CallOutcome outcome, Consumer<Message> request) {
     Timer.Sample start = Timer.start();
     Instant began = pace.began();
     try {
-      String response = route.run(request, new Call(known.key(), known.maybeBusy()));
+      outcome.response = route.run(request, new Call(known.key(), known.maybeBusy()));
       pace.succeeded();
       start.stop(answered);
-      return response;
     } catch (CallException e) {
       Retry retry = pace.failed(event, began, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);
-      if (!e.isEffective()) {
-        table.notCarriedOut(event.key);
-      }
-      throw new RetryException(retry, Pace.retryAfter(e), e.getMessage());
+      outcome.notCarriedOut = !e.isEffective();
+      throw e.isFinal()
+          ? new RetryException(
+              Retry.NEVER,
+              "%s. It would repeat this error for the key %s, but may still complete the call. Ask the service what became of it, then run call-answer or call-never-made"
+                  .formatted(e.getMessage(), known.key()))
+          : new RetryException(retry, Pace.retryAfter(e), e.getMessage());
     }
   }
 }

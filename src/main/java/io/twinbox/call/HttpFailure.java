@@ -30,7 +30,9 @@ final class HttpFailure {
 
   /** How services say that an earlier request with the key is still running. */
   private static final Pattern IN_PROGRESS =
-      Pattern.compile("(?i)key.in.use|processed or in progress|in-progress request");
+      Pattern.compile(
+          "(?i)key.in.use|processed or in progress|in-progress request"
+              + "|request[^\"]{0,80}is.(still.)?(outstanding|being.processed)|request.(is.)?in.progress");
 
   /** How they say that it has been carried out. */
   private static final Pattern EXISTS =
@@ -69,8 +71,10 @@ final class HttpFailure {
       return Causes.any(failure, IOException.class::isInstance);
     }
     int status = response.getStatusCode();
-    if (status == CONFLICT && maybeBusy) {
-      return says(response, IN_PROGRESS) || !(expectsConflict || says(response, EXISTS));
+    if (status == CONFLICT) {
+      // Even the first request may have been overtaken by that of a second delivery.
+      return says(response, IN_PROGRESS)
+          || maybeBusy && !(expectsConflict || says(response, EXISTS));
     }
     return status >= 500 || TRY_LATER.contains(status) || maybeBusy && says(response, IN_PROGRESS);
   }
@@ -88,6 +92,7 @@ final class HttpFailure {
         || TRY_LATER.contains(status)
         || status / 100 == 4
             && !says(response, KNOWN_KEY)
+            && !says(response, IN_PROGRESS)
             && !(status == CONFLICT && says(response, EXISTS));
   }
 
@@ -102,15 +107,20 @@ final class HttpFailure {
         : 0;
   }
 
+  private static String header(Throwable failure, String name) {
+    return Throwables.getRootCause(failure) instanceof HttpOperationFailedException response
+        ? new CaseInsensitiveMap(response.getResponseHeaders()).getOrDefault(name, "").toString()
+        : "";
+  }
+
+  /** Stripe stores a server error under its key, and repeats it. */
+  static boolean isFinal(Throwable failure) {
+    return status(failure) >= 500 && header(failure, "Stripe-Should-Retry").equals("false");
+  }
+
   /** Returns the response's {@code Retry-After}, which is in seconds or a date, or zero. */
   static Duration retryAfter(Throwable failure) {
-    if (!(Throwables.getRootCause(failure) instanceof HttpOperationFailedException response)) {
-      return Duration.ZERO;
-    }
-    String value =
-        new CaseInsensitiveMap(response.getResponseHeaders())
-            .getOrDefault(HttpHeaders.RETRY_AFTER, "")
-            .toString();
+    String value = header(failure, HttpHeaders.RETRY_AFTER);
     if (value.matches("\\d{1,9}(\\.\\d+)?")) {
       return Duration.ofMillis(Math.round(Double.parseDouble(value) * 1000));
     }

@@ -29,9 +29,6 @@ import org.springframework.context.annotation.Scope;
 @ConditionalOnRouteSet("consume")
 class HttpSteps {
 
-  /** How many calls a process makes at once. */
-  static final int MAX_CONNECTIONS = 64;
-
   private static final Pattern NAMES_CONFLICT =
       Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
 

@@ -1,24 +1,26 @@
 package io.twinbox.call;
 
+import com.google.common.cache.CacheBuilder;
 import io.twinbox.call.Calls.Event;
 import io.twinbox.errors.RetryException.Retry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
  * Gives messages their turns to call the service, so that those without one stay in Pub/Sub.
  *
- * <p>If several messages fail and none succeeds, the service is unavailable: one fresh and one
- * stored message try every two seconds. A message that fails while others succeed says nothing
- * about the service, and backs off on its own.
+ * <p>If several messages fail and none succeeds, the service is unavailable: one message tries each
+ * second. A message that fails while others succeed says nothing about the service, and backs off
+ * on its own.
  */
 public final class Pace {
 
   private static final int FAILING_ALIKE = 5;
-  private static final Duration BETWEEN_PROBES = Duration.ofSeconds(2);
+  private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
   private static final int FORBIDDEN = 403;
   private static final int TOO_MANY_REQUESTS = 429;
@@ -29,60 +31,64 @@ public final class Pace {
   /** The keys of messages that have failed since the last success. */
   private final Set<String> failing = new HashSet<>();
 
+  /** The keys of messages that have had a 429. */
+  private final Set<String> limitedBefore =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
+
   private Instant lastSuccess = Instant.MIN;
-  private Instant nextFreshProbe = Instant.MIN;
-  private Instant nextStoredProbe = Instant.MIN;
+  private Instant nextProbe = Instant.MIN;
+  private boolean storedAreNext;
+  private boolean probesWithNewest;
 
   public Pace(InstantSource clock) {
     this.clock = clock;
   }
 
-  public synchronized boolean isUnavailable() {
+  synchronized boolean isUnavailable() {
     return failing.size() >= FAILING_ALIKE;
   }
 
-  /** Returns how long a fresh message has to wait. */
+  /**
+   * During an outage, every other probe is the newest message: the oldest ones may fail for reasons
+   * of their own.
+   */
+  public synchronized boolean newestIsNext() {
+    return isUnavailable() && probesWithNewest;
+  }
+
+  /** Returns how long a message has to wait. */
   public synchronized long nanosUntilTurn() {
     Instant now = clock.instant();
     Instant turn = limit.nextTurn(now);
-    if (isUnavailable() && nextFreshProbe.isAfter(turn)) {
-      turn = nextFreshProbe;
+    if (isUnavailable() && nextProbe.isAfter(turn)) {
+      turn = nextProbe;
     }
     return turn.isAfter(now) ? Duration.between(now, turn).toNanos() : 0;
   }
 
-  /** Returns whether a fresh message may begin now. */
-  public synchronized boolean takeTurn() {
+  /** Whether a stored message has the next turn, if a fresh one is waiting too. They alternate. */
+  public synchronized boolean storedAreNext() {
+    return storedAreNext;
+  }
+
+  /** Returns whether a message may begin now. */
+  public synchronized boolean takeTurn(boolean stored) {
     if (nanosUntilTurn() > 0) {
       return false;
     }
     Instant now = clock.instant();
     limit.takeTurn(now);
-    nextFreshProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
+    storedAreNext = !stored;
+    nextProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
     return true;
   }
 
-  /** Returns how many stored messages may begin now. */
-  public synchronized int turnsOfStored() {
-    Instant now = clock.instant();
-    int probes = now.isBefore(nextStoredProbe) ? 0 : 1;
-    return Math.min(limit.turnsAhead(now), isUnavailable() ? probes : Integer.MAX_VALUE);
-  }
-
-  public synchronized void takeTurnOfStored() {
-    Instant now = clock.instant();
-    limit.takeTurn(now);
-    nextStoredProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
-  }
-
   /** A message that makes no request has not used its turn. */
-  synchronized void passTurn(boolean stored) {
+  public synchronized void passTurn(boolean stored) {
+    storedAreNext = stored;
     limit.passTurn(clock.instant());
-    if (stored) {
-      nextStoredProbe = Instant.MIN;
-    } else {
-      nextFreshProbe = Instant.MIN;
-    }
+    nextProbe = Instant.MIN;
   }
 
   /** Records that a call begins, and returns the time. */
@@ -95,6 +101,7 @@ public final class Pace {
   synchronized void succeeded() {
     lastSuccess = clock.instant();
     failing.clear();
+    limit.accepted();
   }
 
   /** Records a failed call, and returns when its message is tried again. */
@@ -108,15 +115,18 @@ public final class Pace {
       }
       return Retry.COUNTED;
     }
+    probesWithNewest ^= !event.stored();
     Instant now = clock.instant();
     boolean alike = event.failedAt() == null || lastSuccess.isBefore(event.failedAt());
-    boolean limited = failure.status() == TOO_MANY_REQUESTS;
+    // A backlog of stored messages can exceed the limit, too. So a message's first 429 counts.
+    boolean limited =
+        failure.status() == TOO_MANY_REQUESTS && (limitedBefore.add(event.key()) || alike);
     if (limited) {
-      limit.exceeded(began, now);
+      limit.exceeded(began, now, retryAfter(failure));
     } else if (alike && !isUnavailable()) {
       failing.add(event.key());
     }
-    if (limited || alike && failure.status() == 503) {
+    if (alike && failure.status() == 503) {
       limit.pauseUntil(now.plus(retryAfter(failure)));
     }
     if (!failure.isOutage() && !isUnavailable()) {

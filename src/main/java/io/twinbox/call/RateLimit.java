@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Finds the rate that a service allows. After a 429, it is a little below the number of calls that
- * the service accepted in the second before. It then rises, slowly at first, until the next 429.
+ * Finds the rate that a service allows. When a quarter of the last 32 calls have got a 429, it is a
+ * little below the number of calls that the service accepted in the second before. It then rises,
+ * slowly at first, until that happens again. Fewer 429s concern single customers or objects.
  *
  * <p>Camel's throttle and resilience4j's RateLimiter need to be told the rate.
  */
@@ -24,12 +25,16 @@ final class RateLimit {
   /** When the calls of the last second began, without those that got a 429. */
   private final Deque<Instant> accepted = new ArrayDeque<>();
 
+  /** A bit for each of the last 32 responses, which is set for a 429. */
+  private int refusals;
+
   private double allowed = Double.POSITIVE_INFINITY;
+  private Instant recoversFrom = Instant.EPOCH;
   private Instant pausedUntil = Instant.EPOCH;
   private Instant lastTurn = Instant.EPOCH;
 
   private double perSecond(Instant now) {
-    long since = now.toEpochMilli() - pausedUntil.toEpochMilli();
+    long since = now.toEpochMilli() - recoversFrom.toEpochMilli();
     double periods = Math.max(0, since) / RECOVERY_MILLIS;
     return Math.max(0.8 * allowed, 0.5) * Math.pow(2, periods * periods);
   }
@@ -40,13 +45,6 @@ final class RateLimit {
 
   Instant nextTurn(Instant now) {
     return latest(lastTurn.plusNanos(nanosPerTurn(now)), pausedUntil);
-  }
-
-  /** The turns of those who look only now and then, and would otherwise find each one taken. */
-  int turnsAhead(Instant now) {
-    return now.isBefore(latest(lastTurn, pausedUntil))
-        ? 0
-        : 1 + (int) (SLACK.toNanos() / Math.max(1, nanosPerTurn(now)));
   }
 
   void takeTurn(Instant now) {
@@ -64,11 +62,20 @@ final class RateLimit {
     }
   }
 
-  void exceeded(Instant began, Instant now) {
+  void accepted() {
+    refusals <<= 1;
+  }
+
+  void exceeded(Instant began, Instant now, Duration retryAfter) {
     accepted.removeLastOccurrence(began);
-    allowed = accepted.size();
-    // The service's window may have some time to run.
-    pauseUntil(now.plusMillis(100));
+    refusals = refusals << 1 | 1;
+    pauseUntil(now.plus(retryAfter));
+    if (Integer.bitCount(refusals) >= Integer.SIZE / 4) {
+      allowed = accepted.size();
+      // The service's window may have some time to run.
+      pauseUntil(now.plusMillis(100));
+      recoversFrom = pausedUntil;
+    }
   }
 
   void pauseUntil(Instant end) {

@@ -3,9 +3,11 @@ package io.twinbox.consume;
 import io.twinbox.call.Calls;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.pubsub.Messages;
+import java.util.concurrent.Semaphore;
 import org.apache.camel.Exchange;
 import org.apache.camel.Predicate;
 import org.apache.camel.Processor;
+import org.apache.camel.support.SynchronizationAdapter;
 import org.springframework.stereotype.Component;
 
 /** The step of the route attempt that calls an external service, and its condition. */
@@ -15,14 +17,17 @@ class CallStep implements Predicate, Processor {
 
   private final Calls calls;
 
-  CallStep(Calls calls) {
+  /** Camel's throttle forgets its count if no message ends for 10 seconds. */
+  private final Semaphore transactions;
+
+  CallStep(Calls calls, LockWaits lockWaits) {
     this.calls = calls;
+    this.transactions = new Semaphore(lockWaits.maxTransactions(), true);
   }
 
-  /** A stored response still counts after call.camel.yaml has been removed. */
   @Override
   public boolean matches(Exchange exchange) {
-    return calls.areNeeded() || Delivery.of(exchange).response != null;
+    return calls.areNeeded();
   }
 
   @Override
@@ -33,15 +38,23 @@ class CallStep implements Predicate, Processor {
     if (createdAt != null && delivery.key != null) {
       calls.republished(delivery.key, createdAt);
     }
-    delivery.response =
-        calls.call(
-            new Calls.Event(
-                delivery.key,
-                delivery.waitsFor(),
-                delivery.isStored(),
-                delivery.isStored() ? delivery.row.failedAt() : null,
-                delivery.response),
-            request -> Messages.copy(delivery.message, request));
-    exchange.setVariable(Calls.RESPONSE, delivery.response);
+    calls.call(
+        new Calls.Event(
+            delivery.key,
+            delivery.waitsFor(),
+            delivery.isStored(),
+            delivery.isStored() ? delivery.row.failedAt() : null),
+        delivery.call,
+        request -> Messages.copy(delivery.message, request));
+    transactions.acquireUninterruptibly();
+    exchange
+        .getExchangeExtension()
+        .addOnCompletion(
+            new SynchronizationAdapter() {
+              @Override
+              public void onDone(Exchange done) {
+                transactions.release();
+              }
+            });
   }
 }

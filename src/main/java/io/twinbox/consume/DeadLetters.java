@@ -1,5 +1,6 @@
 package io.twinbox.consume;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Throwables;
 import com.google.protobuf.util.Timestamps;
@@ -12,58 +13,134 @@ import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.HandlerGuard;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.camel.Body;
 import org.apache.camel.Exchange;
-import org.apache.camel.ExchangeProperty;
+import org.apache.camel.Processor;
+import org.apache.camel.ProducerTemplate;
 import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** Turns a message into a row of the table of messages that wait. */
+/** Stores a message that has failed or has to wait. */
 @Component
 @ConditionalOnRouteSet("consume")
-public class DeadLetters {
+public class DeadLetters implements Processor {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
+  private static final long MAX_PAUSE_MILLIS = 2_000;
 
   private final ObjectMapper json = new ObjectMapper();
   private final MessageKey keys;
   private final int maxAttempts;
   private final LogAndRetry retries;
   private final LockWaits lockWaits;
+  private final RestoreCheck restoreCheck;
+  private final ProducerTemplate routes;
+  private final Optional<Traces> traces;
+  private final TransactionTemplate transaction;
 
   DeadLetters(
-      MessageKey keys, ConsumeProperties properties, LogAndRetry retries, LockWaits lockWaits) {
+      MessageKey keys,
+      ConsumeProperties properties,
+      LogAndRetry retries,
+      LockWaits lockWaits,
+      RestoreCheck restoreCheck,
+      ProducerTemplate routes,
+      Optional<Traces> traces,
+      PlatformTransactionManager transactions) {
     this.keys = keys;
     this.maxAttempts = properties.maxAttempts();
     this.retries = retries;
     this.lockWaits = lockWaits;
+    this.restoreCheck = restoreCheck;
+    this.routes = routes;
+    this.traces = traces;
+    this.transaction = new TransactionTemplate(transactions);
   }
 
-  /**
-   * Returns the parameters of {@code store.sql} and {@code record-failure.sql}: the message as it
-   * was received, and why it has not taken effect.
-   */
-  public Map<String, Object> describe(
-      Exchange exchange, @ExchangeProperty(Exchange.EXCEPTION_CAUGHT) Exception failure)
-      throws Exception {
+  @Override
+  public void process(Exchange exchange) throws Exception {
+    Exception failure = exchange.getProperty(Exchange.EXCEPTION_CAUGHT, Exception.class);
     // In a batch's transaction the message may have failed because of another one.
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       throw failure;
     }
-    Delivery delivery = Delivery.of(exchange);
-    RetryException cause = classify(delivery, failure);
+    store(Delivery.of(exchange), step(exchange), failure);
+  }
+
+  void store(Delivery delivery, String step, Throwable failure) throws Exception {
+    // A handler's bean may have interrupted the thread.
+    Thread.interrupted();
+    store(List.of(describe(delivery, step, classify(delivery, failure))), delivery.source);
+    delivery.hasToWait = true;
+  }
+
+  /** Stores messages of one ordering key behind an earlier one. */
+  void storeHeldBack(List<Delivery> messages) throws Exception {
+    List<Map<String, Object>> letters = new ArrayList<>();
+    for (Delivery delivery : messages) {
+      traces.ifPresent(spans -> spans.heldBack(delivery));
+      letters.add(describe(delivery, null, classify(delivery, delivery.notInTurn())));
+    }
+    store(letters, messages.get(0).source);
+  }
+
+  /**
+   * Tries until the database is available. Gives up only if the source closes: another pod could go
+   * on with the ordering key at once, while this one still has later messages.
+   */
+  private void store(List<Map<String, Object>> letters, Delivery.Source source)
+      throws InterruptedException {
+    for (long pause = 100; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
+      try {
+        transaction.execute(status -> send(letters)).forEach(restoreCheck::stored);
+        return;
+      } catch (RuntimeException | Error e) {
+        if (!source.isOpen()) {
+          throw e;
+        }
+        retries.handleException(e);
+      }
+      Thread.sleep(pause);
+    }
+  }
+
+  /** Returns the keys of the messages that were not stored before. */
+  private List<String> send(List<Map<String, Object>> letters) {
+    List<String> added = new ArrayList<>();
+    for (Map<String, Object> letter : letters) {
+      Object row = routes.requestBody("direct:dead-letter", letter);
+      if (row != null && letter.get("id") == null && letter.get("key") instanceof String key) {
+        added.add(key);
+      }
+    }
+    return added;
+  }
+
+  /**
+   * Returns the parameters of the route dead-letter: the message as it was received, and why it has
+   * not taken effect.
+   */
+  private Map<String, Object> describe(Delivery delivery, String step, RetryException cause)
+      throws JsonProcessingException {
     Retry retry = cause.retry();
     Map<String, Object> letter = new HashMap<>();
     letter.put("id", delivery.isStored() ? delivery.row.id() : null);
     letter.put("keyAssigned", delivery.isStored() && delivery.row.keyAssigned());
     letter.put("key", delivery.key);
-    letter.put("response", delivery.response);
-    letter.put("reason", reason(exchange, cause));
+    letter.put("callBegan", delivery.call.began);
+    letter.put("notCarriedOut", delivery.call.notCarriedOut);
+    letter.put("response", delivery.call.response);
+    letter.put("reason", reason(step, cause));
     letter.put("attempts", retry == Retry.COUNTED || retry == Retry.NEVER ? 1 : 0);
     letter.put("dead", retry == Retry.NEVER);
     letter.put("maxFailures", retry.maxFailures);
@@ -79,7 +156,7 @@ public class DeadLetters {
     return letter;
   }
 
-  private RetryException classify(Delivery delivery, Exception failure) {
+  private RetryException classify(Delivery delivery, Throwable failure) {
     if (delivery.key == null) {
       return new RetryException(Retry.NEVER, keys.requirement());
     }
@@ -90,7 +167,7 @@ public class DeadLetters {
         SqlState.isTransient(failure)
             // The handler's route is stopped or being reloaded.
             || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance);
-    if (blameless && (lockWaits.gaveUp(delivery) || SqlState.isLockTimeout(failure))) {
+    if (blameless && (lockWaits.cancelled(failure) || SqlState.isLockTimeout(failure))) {
       return new RetryException(Retry.SOON, "Waiting for a lock that another transaction holds");
     }
     return new RetryException(blameless ? Retry.BACKOFF : Retry.COUNTED, Causes.describe(failure));
@@ -98,7 +175,14 @@ public class DeadLetters {
 
   /** Returns where and why a message failed, as text that PostgreSQL can store. */
   public static String reason(Exchange exchange, Exception failure) {
-    String step = exchange.getProperty(HandlerGuard.FAILED_STEP, String.class);
+    return reason(step(exchange), failure);
+  }
+
+  private static String step(Exchange exchange) {
+    return exchange.getProperty(HandlerGuard.FAILED_STEP, String.class);
+  }
+
+  private static String reason(String step, Exception failure) {
     String reason = (step == null ? "" : step + ": ") + Causes.describe(failure);
     // Half a surrogate pair becomes a question mark.
     return new String(reason.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8)
@@ -121,13 +205,12 @@ public class DeadLetters {
     } else {
       boolean blameless = letter.get("attempt").equals(0);
       String line =
-          "%s to apply the message with key %s failed: %s"
-              .formatted(
-                  blameless
-                      ? "An attempt that does not count"
-                      : "Attempt %d of %d".formatted(letter.get("attempt"), maxAttempts),
-                  letter.get("key"),
-                  letter.get("reason"));
+          blameless
+              ? "The message with key %s has to wait, which uses up no attempt: %s"
+                  .formatted(letter.get("key"), letter.get("reason"))
+              : "Attempt %d of %d to apply the message with key %s failed: %s"
+                  .formatted(
+                      letter.get("attempt"), maxAttempts, letter.get("key"), letter.get("reason"));
       // An outage is one failure, however many messages it affects.
       retries.warn(line, blameless ? (String) letter.get("reason") : line);
     }

@@ -3,8 +3,12 @@ package io.twinbox.consume;
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.pubsub.v1.PubsubMessage;
 import io.opentelemetry.context.Scope;
+import io.twinbox.call.CallOutcome;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.pubsub.Messages;
 import java.time.Instant;
+import java.util.Map;
 import org.apache.camel.Exchange;
 import org.apache.camel.SafeCopyProperty;
 import org.apache.camel.component.google.pubsub.GooglePubsubConstants;
@@ -18,8 +22,16 @@ final class Delivery implements SafeCopyProperty {
     /** Applies or stores the message, or throws why it could do neither. */
     void attempt(Delivery delivery);
 
-    /** Whether its message may still begin. Otherwise it is given back. */
+    /** False once the process or its route stops. A message that waits is then given up. */
     boolean isOpen();
+
+    /** Whether the message's transaction may take the next stored one of its ordering key. */
+    default boolean mayTakeNext() {
+      return false;
+    }
+
+    /** Gets that message from {@code take-stored.sql} after the commit. */
+    default void tookNext(Map<String, Object> row) {}
   }
 
   /**
@@ -54,11 +66,16 @@ final class Delivery implements SafeCopyProperty {
   /** In a shared transaction, whether its key was new. Otherwise null. */
   Boolean isNew;
 
-  /** Set and read by {@link LockWaits}. */
-  boolean waitedForLock;
+  /** Whether its attempt has ended with storing it. */
+  boolean hasToWait;
 
-  /** What the topic's call has returned, or null. */
-  String response;
+  /**
+   * Whether the message before it in its lane had to wait. It is then stored without an attempt.
+   */
+  boolean heldBack;
+
+  /** What has become of the topic's call. */
+  final CallOutcome call = new CallOutcome();
 
   /** Set and closed by {@link Traces}. */
   Scope trace;
@@ -95,6 +112,12 @@ final class Delivery implements SafeCopyProperty {
    */
   String waitsFor() {
     return isStored() || !keepsOrder ? null : Messages.orderingKey(message);
+  }
+
+  RetryException notInTurn() {
+    return new RetryException(
+        Retry.IN_TURN,
+        "An earlier message with ordering key '%s' has not taken effect".formatted(waitsFor()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.List;
 import java.util.Map;
 import org.apache.camel.Exchange;
@@ -20,6 +21,7 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -36,6 +38,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final String takeKey = SqlResources.read("sql/consume/take-key.sql");
   private final String takeKeys = SqlResources.read("sql/consume/take-keys.sql");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
+  private final String takeStored = SqlResources.read("sql/consume/take-stored.sql");
   private final NamedParameterJdbcTemplate jdbc;
   private final LockWaits lockWaits;
   private final Calls calls;
@@ -65,6 +68,9 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
             .addValue(
                 "orderingKeys", messages.stream().map(Delivery::waitsFor).toArray(String[]::new)),
         (row, number) -> {
+          if (row.getBoolean("has_call")) {
+            throw new RetryException(Retry.IN_TURN, "A message with a call is applied alone");
+          }
           Delivery delivery = messages.get(row.getInt("position") - 1);
           delivery.isNew = row.getBoolean("is_new");
           return delivery;
@@ -74,19 +80,25 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   @Override
   public boolean add(Exchange exchange, String key) {
     Delivery delivery = Delivery.of(exchange);
-    boolean isNew = delivery.isNew == null ? takeKey(delivery) : delivery.isNew;
-    if (isNew && delivery.response == null && calls.areNeeded()) {
+    if (!(delivery.isNew == null ? takeKey(delivery) : delivery.isNew)) {
+      return false;
+    }
+    if (delivery.call.began == null && calls.areNeeded()) {
       throw new RetryException(Retry.SOON, "The call was left to another delivery of the message");
     }
-    if (isNew) {
-      restoreCheck.afterCommit(key);
+    if (delivery.call.response != null) {
+      exchange.setVariable(Calls.RESPONSE, delivery.call.response);
     }
-    return isNew;
+    afterCommit(() -> restoreCheck.applied(key));
+    return true;
   }
 
   private boolean takeKey(Delivery delivery) {
     Connection connection = transaction();
     lockWaits.watch(connection, delivery);
+    if (delivery.isStored()) {
+      return takeStored(delivery);
+    }
     try (PreparedStatement statement = connection.prepareStatement(takeKey)) {
       statement.setString(1, consumer);
       statement.setString(2, delivery.key);
@@ -94,18 +106,48 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
       ResultSet row = statement.executeQuery();
       boolean isNew = row.next();
       if (isNew && row.getBoolean("held_back")) {
-        throw new RetryException(
-            Retry.IN_TURN,
-            "An earlier message with ordering key '%s' has not taken effect"
-                .formatted(delivery.waitsFor()));
+        throw delivery.notInTurn();
       }
-      if (delivery.isStored() || calls.areNeeded() || isNew && row.getBoolean("is_stored")) {
-        jdbc.update(forget, Map.of("consumer", consumer, "key", delivery.key));
+      if (isNew && row.getBoolean("has_leftovers")) {
+        jdbc.queryForList(forget, Map.of("consumer", consumer, "key", delivery.key))
+            .forEach(call -> readCall(call, delivery));
       }
       return isNew;
     } catch (SQLException e) {
       throw new UncategorizedSQLException("Taking the key", null, e);
     }
+  }
+
+  private boolean takeStored(Delivery delivery) {
+    Map<String, Object> row =
+        jdbc.queryForMap(
+            takeStored,
+            new MapSqlParameterSource("consumer", consumer)
+                .addValue("key", delivery.key, Types.VARCHAR)
+                .addValue("id", delivery.row.id())
+                .addValue("orderingKey", delivery.message.getOrderingKey())
+                .addValue("takeNext", delivery.source.mayTakeNext()));
+    readCall(row, delivery);
+    if (row.get("id") != null) {
+      afterCommit(() -> delivery.source.tookNext(row));
+    }
+    return (boolean) row.get("is_new");
+  }
+
+  private void readCall(Map<String, Object> row, Delivery delivery) {
+    if (!calls.areNeeded() && row.get("is_open") instanceof Boolean isOpen) {
+      delivery.call.ofRemovedRoute((String) row.get("answer"), isOpen);
+    }
+  }
+
+  private static void afterCommit(Runnable action) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+        });
   }
 
   private Connection transaction() {

@@ -1,7 +1,9 @@
 package io.twinbox.consume;
 
+import com.google.common.primitives.Longs;
 import io.twinbox.call.Pace;
 import io.twinbox.pubsub.Messages;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,10 +12,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Decides which message begins next. Each ordering key has a lane, and so has each message without
  * one. One thread at a time works on a lane, and a lane that has to wait holds up no other.
+ *
+ * <p>Fresh and stored messages take turns. A stored one is only taken from its table when it has
+ * its turn, because another process takes it again after a minute.
  */
 final class Lanes {
 
@@ -21,6 +27,9 @@ final class Lanes {
   record Run(Lane lane, List<Delivery> messages) {}
 
   record Lane(String key, Deque<Delivery> messages) {}
+
+  /** So many fresh messages may wait behind the stored ones of their key, or be stored together. */
+  private static final int MAX_HELD_BACK = 100;
 
   private final Map<String, Lane> byKey = new HashMap<>();
   private final Deque<Lane> open = new ArrayDeque<>();
@@ -31,6 +40,7 @@ final class Lanes {
   private final Pace pace;
   private final long memoryLimit;
   private long memoryInUse;
+  private boolean storedAreWaiting;
 
   Lanes(Pace pace, long memoryLimit) {
     this.pace = pace;
@@ -38,27 +48,33 @@ final class Lanes {
   }
 
   synchronized void add(Delivery delivery) {
-    String key = delivery.isStored() ? null : Messages.orderingKey(delivery.message);
+    String key = Messages.orderingKey(delivery.message);
     Lane lane = byKey.get(key);
-    if (lane != null) {
-      lane.messages.add(delivery);
-      return;
+    if (lane == null) {
+      lane = new Lane(key, new ArrayDeque<>(List.of(delivery)));
+      if (key != null) {
+        byKey.put(key, lane);
+      }
+      open(lane);
+    } else if (!delivery.isStored()) {
+      lane.messages.addLast(delivery);
+    } else if (isStored(lane) && lane.messages.size() <= MAX_HELD_BACK) {
+      lane.messages.addFirst(delivery);
+    } else {
+      // More would leave no room for other keys. So they are stored too, while it runs beside them.
+      open(new Lane(null, new ArrayDeque<>(List.of(delivery))));
     }
-    lane = new Lane(key, new ArrayDeque<>(List.of(delivery)));
-    if (key != null) {
-      byKey.put(key, lane);
-    }
-    open(lane);
   }
 
   private void open(Lane lane) {
-    while (!lane.messages.isEmpty() && !lane.messages.element().source.isOpen()) {
+    while (!lane.messages.isEmpty()
+        && !isStored(lane)
+        && !lane.messages.element().source.isOpen()) {
       lane.messages.remove().source.nack();
     }
     if (lane.messages.isEmpty()) {
       byKey.remove(lane.key);
-    } else if (lane.messages.element().isStored()) {
-      // Its attempt has been counted, and another process takes it after a minute.
+    } else if (isStored(lane)) {
       open.addFirst(lane);
     } else {
       open.addLast(lane);
@@ -82,11 +98,15 @@ final class Lanes {
           if (open.isEmpty()) {
             wait();
           } else {
-            TimeUnit.NANOSECONDS.timedWait(this, Math.max(pace.nanosUntilTurn(), 2_000_000));
+            TimeUnit.NANOSECONDS.timedWait(this, nanosUntilTurn());
           }
           lane = removeNext();
         }
         Delivery first = lane.messages.element();
+        if (first.heldBack) {
+          Stream<Delivery> held = lane.messages.stream().takeWhile(next -> next.heldBack);
+          return List.of(new Run(lane, held.limit(MAX_HELD_BACK).toList()));
+        }
         memoryInUse += first.memory;
         return most > 1 && mayShare(first)
             ? shared(lane, most)
@@ -96,8 +116,7 @@ final class Lanes {
   }
 
   private Lane removeNext() {
-    // If the oldest messages fail alike, the newest one tells best whether the service is to blame.
-    boolean newest = pace.isUnavailable() && !open.isEmpty() && !isStored(open.element());
+    boolean newest = pace.newestIsNext() && !open.isEmpty() && !isStored(open.element());
     boolean waitsForMemory = false;
     for (Iterator<Lane> lanes = newest ? open.descendingIterator() : open.iterator();
         lanes.hasNext(); ) {
@@ -105,7 +124,9 @@ final class Lanes {
       long memory = lane.messages.element().memory;
       if (memory > 0 && (waitsForMemory || memoryInUse > 0 && memoryInUse + memory > memoryLimit)) {
         waitsForMemory = true;
-      } else if (isStored(lane) || pace.takeTurn()) {
+      } else if (isStored(lane)
+          || lane.messages.element().heldBack
+          || !(storedAreWaiting && pace.storedAreNext()) && pace.takeTurn(false)) {
         lanes.remove();
         return lane;
       } else {
@@ -115,12 +136,48 @@ final class Lanes {
     return null;
   }
 
+  /**
+   * Waits this long for the first of the turns. Meanwhile, fresh messages leave every other one.
+   */
+  synchronized int awaitTurnsOfStored(int most, Duration patience) throws InterruptedException {
+    long end = System.nanoTime() + patience.toNanos();
+    storedAreWaiting = true;
+    try {
+      for (long left = patience.toNanos(); left > 0; left = end - System.nanoTime()) {
+        int turns = takeTurnsOfStored(most);
+        if (turns > 0) {
+          return turns;
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, nanosUntilTurn()));
+      }
+      return 0;
+    } finally {
+      storedAreWaiting = false;
+      notifyAll();
+    }
+  }
+
+  /** At most 50 ms, because a turn may be passed on in the meantime. */
+  private long nanosUntilTurn() {
+    return Longs.constrainToRange(pace.nanosUntilTurn(), 2_000_000, 50_000_000);
+  }
+
+  /** Returns how many stored messages may be taken now. */
+  synchronized int takeTurnsOfStored(int most) {
+    boolean inTurn = pace.storedAreNext() || open.isEmpty() || isStored(open.getLast());
+    int turns = 0;
+    while (inTurn && turns < most && pace.takeTurn(true)) {
+      turns++;
+    }
+    return turns;
+  }
+
   private static boolean isStored(Lane lane) {
     return lane.messages.element().isStored();
   }
 
   private static boolean mayShare(Delivery delivery) {
-    return delivery.mayShare && delivery.memory == 0;
+    return delivery.mayShare && delivery.memory == 0 && !delivery.heldBack;
   }
 
   private List<Run> shared(Lane first, int most) {
@@ -146,8 +203,14 @@ final class Lanes {
     for (Delivery delivery : run.messages) {
       memoryInUse -= delivery.memory;
       if (finished) {
-        run.lane.messages.remove();
+        run.lane.messages.remove(delivery);
       }
+    }
+    Delivery first = run.messages.get(0);
+    if (first.hasToWait && first.waitsFor() != null) {
+      run.lane.messages.stream()
+          .takeWhile(next -> next.memory == 0)
+          .forEach(next -> next.heldBack = true);
     }
     open(run.lane);
   }

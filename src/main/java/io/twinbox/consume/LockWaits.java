@@ -4,15 +4,19 @@ import com.google.common.collect.MapMaker;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.LogAndRetry;
+import io.twinbox.errors.SqlState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.postgresql.PGConnection;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -21,8 +25,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Cancels statements that wait for a lock, so that their messages wait in the table instead.
  *
- * <p>A short {@code lock_timeout} would not do: a handler's function can catch its error with
- * {@code WHEN OTHERS}, and skip what it had to do. A cancellation is not caught that way.
+ * <p>A {@code lock_timeout} would not do: a handler's function can catch its error with {@code WHEN
+ * OTHERS}, and skip what it had to do. A cancellation is not caught that way.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -33,20 +37,39 @@ class LockWaits {
   /** Batches that change the same rows in a different order wait for each other. */
   private static final Duration PATIENCE_OF_BATCH = Duration.ofMillis(100);
 
-  private record Transaction(int pid, long began, Duration patience, Delivery delivery) {}
+  private record Transaction(int pid, long began, Duration patience, boolean mayStay) {}
 
   private final String cancel = SqlResources.read("sql/consume/cancel-lock-waits.sql");
   private final Map<PGConnection, Integer> pids = new MapMaker().weakKeys().makeMap();
   private final Map<Integer, Transaction> running = new ConcurrentHashMap<>();
-  private final JdbcTemplate jdbc;
+  private final JdbcClient jdbc;
   private final LogAndRetry log;
-  private final boolean canSpareConnection;
+  private final Duration lockTimeout;
+  private final int maxTransactions;
   private long nextLook = System.nanoTime();
+  private Instant lastCancel = Instant.MIN;
 
-  LockWaits(JdbcTemplate jdbc, LogAndRetry log, ConsumeProperties properties) {
+  LockWaits(
+      JdbcClient jdbc,
+      LogAndRetry log,
+      ConsumeProperties properties,
+      @Value("${spring.datasource.hikari.maximum-pool-size}") int connections) {
     this.jdbc = jdbc;
     this.log = log;
-    this.canSpareConnection = properties.concurrency() > 1;
+    this.lockTimeout = properties.lockTimeout();
+    this.maxTransactions = Math.max(1, Math.min(properties.concurrency(), connections - 1));
+    if (maxTransactions < properties.concurrency()) {
+      LoggerFactory.getLogger("io.twinbox.consume")
+          .warn(
+              "Only {} messages are applied at once, because one connection must stay free. Set spring.datasource.hikari.maximum-pool-size={}",
+              maxTransactions,
+              properties.concurrency() + 4);
+    }
+  }
+
+  /** How many messages may be applied at once. Cancelling them needs a connection, too. */
+  int maxTransactions() {
+    return maxTransactions;
   }
 
   /**
@@ -59,9 +82,10 @@ class LockWaits {
     int pid =
         pids.computeIfAbsent(
             session(connection),
-            session -> jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class));
+            session -> jdbc.sql("SELECT pg_backend_pid()").query(Integer.class).single());
     Duration patience = delivery == null ? PATIENCE_OF_BATCH : PATIENCE;
-    running.put(pid, new Transaction(pid, System.nanoTime(), patience, delivery));
+    boolean mayStay = delivery != null && delivery.isStored() && maxTransactions > 1;
+    running.put(pid, new Transaction(pid, System.nanoTime(), patience, mayStay));
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {
           @Override
@@ -79,9 +103,15 @@ class LockWaits {
     }
   }
 
-  /** Whether a statement of this message has been cancelled. */
-  synchronized boolean gaveUp(Delivery delivery) {
-    return delivery.waitedForLock;
+  /** Whether this class has caused the failure. A statement timeout has the same code. */
+  boolean cancelled(Throwable failure) {
+    if (!SqlState.isCancelled(failure)) {
+      return false;
+    }
+    // Waits for the statement that has cancelled it.
+    synchronized (this) {
+      return lastCancel.isAfter(Instant.now().minusSeconds(5));
+    }
   }
 
   @Scheduled(fixedDelay = 20)
@@ -94,20 +124,16 @@ class LockWaits {
     // Slow handlers are checked less often than those that wait.
     nextLook = now + PATIENCE_OF_BATCH.toNanos();
     try {
-      jdbc.query(
-          cancel,
-          row -> {
-            nextLook = now;
-            Delivery delivery = all.get(row.getInt("position") - 1).delivery;
-            if (delivery != null && row.getBoolean("cancelled")) {
-              delivery.waitedForLock = true;
-            }
-          },
-          all.stream().mapToInt(Transaction::pid).toArray(),
-          all.stream().mapToLong(t -> t.patience.toMillis()).toArray(),
-          all.stream()
-              .map(t -> canSpareConnection && t.delivery != null && t.delivery.isStored())
-              .toArray(Boolean[]::new));
+      List<Boolean> waiting =
+          jdbc.sql(cancel)
+              .param("pids", all.stream().mapToInt(Transaction::pid).toArray())
+              .param("patience", all.stream().mapToLong(t -> t.patience.toMillis()).toArray())
+              .param("mayStay", all.stream().map(Transaction::mayStay).toArray(Boolean[]::new))
+              .param("lockTimeout", lockTimeout.toMillis())
+              .query(Boolean.class)
+              .list();
+      nextLook = waiting.isEmpty() ? nextLook : now;
+      lastCancel = waiting.contains(true) ? Instant.now() : lastCancel;
     } catch (DataAccessException e) {
       log.handleException(e);
     }

@@ -9,41 +9,38 @@ import java.sql.SQLException;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.stereotype.Component;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Refuses connections to a database that has lost the last event that this process applied. A
- * restore then looks like an outage: nothing is called, applied or acknowledged, and later events
- * stay in Pub/Sub until an operator has brought back the lost ones.
+ * Refuses connections to a database that has lost the last event that this process applied or
+ * stored. A restore then looks like an outage: nothing is called, applied or acknowledged, and
+ * later events stay in Pub/Sub until an operator has brought back the lost ones.
  */
 @Component
 @ConditionalOnRouteSet("consume")
 class RestoreCheck implements BeanPostProcessor {
 
+  private record Committed(String key, boolean stored) {}
+
   private final String identify = SqlResources.read("sql/consume/identify-database.sql");
   private final String findKey = SqlResources.read("sql/consume/find-key.sql");
   private final Environment settings;
-  private volatile String lastKey;
+  private volatile Committed last;
   private volatile String database;
 
   RestoreCheck(Environment settings) {
     this.settings = settings;
   }
 
-  /** Remembers a key when the current transaction has committed it. */
-  void afterCommit(String key) {
-    TransactionSynchronizationManager.registerSynchronization(
-        new TransactionSynchronization() {
-          @Override
-          public void afterCommit() {
-            lastKey = key;
-          }
-        });
+  void applied(String key) {
+    last = new Committed(key, false);
+  }
+
+  void stored(String key) {
+    last = new Committed(key, true);
   }
 
   @Override
@@ -72,15 +69,19 @@ class RestoreCheck implements BeanPostProcessor {
   }
 
   private Connection checked(Connection connection) throws SQLException {
-    JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-    String key = lastKey;
+    JdbcClient jdbc = JdbcClient.create(new SingleConnectionDataSource(connection, true));
+    Committed event = last;
     try {
-      String current = jdbc.queryForObject(identify, String.class);
+      String current = jdbc.sql(identify).query(String.class).single();
       // In the same database, an operator may have deleted the key on purpose.
-      if (key == null
+      if (event == null
           || current.equals(database)
-          || jdbc.queryForObject(
-              findKey, Boolean.class, settings.getProperty("twinbox.consumer"), key)) {
+          || jdbc.sql(findKey)
+              .param("consumer", settings.getProperty("twinbox.consumer"))
+              .param("key", event.key)
+              .param("stored", event.stored)
+              .query(Boolean.class)
+              .single()) {
         database = current;
         return connection;
       }
@@ -90,8 +91,8 @@ class RestoreCheck implements BeanPostProcessor {
     }
     connection.close();
     throw new SQLException(
-        "The database has lost event %s, which this process applied, so it has been restored or has failed over. Stop consume and follow docs/restore.md"
-            .formatted(key),
+        "The database has lost event %s, which this process %s, so it has been restored or has failed over. Stop consume and follow docs/restore.md"
+            .formatted(event.key, event.stored ? "stored" : "applied"),
         "08004");
   }
 }

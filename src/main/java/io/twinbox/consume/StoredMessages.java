@@ -8,8 +8,9 @@ import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.call.Calls;
 import io.twinbox.config.ConditionalOnRouteSet;
-import io.twinbox.errors.LogAndRetry;
+import java.io.UncheckedIOException;
 import java.sql.Timestamp;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,9 @@ import org.apache.camel.Consumer;
 import org.apache.camel.Endpoint;
 import org.apache.camel.Exchange;
 import org.apache.camel.ProducerTemplate;
+import org.apache.camel.RuntimeCamelException;
 import org.apache.camel.spi.PollingConsumerPollStrategy;
+import org.apache.camel.support.service.ServiceHelper;
 import org.springframework.stereotype.Component;
 
 /** Tells the route replay when to take stored messages, and hands them to the workers. */
@@ -30,7 +33,11 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   /** The attribute in which 0.3.0 stores the response of a call. */
   static final String RESPONSE = "CamelTwinboxAnswer";
 
-  private static final long PAUSE_MILLIS = 250;
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** For this long an ordering key goes from one message to the next. Then others may be due. */
+  private static final Duration RUN = Duration.ofMillis(250);
+
   private static final TypeReference<Map<String, String>> STRINGS = new TypeReference<>() {};
 
   private final ObjectMapper json = new ObjectMapper();
@@ -38,72 +45,88 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private final Calls calls;
   private final MessageKey keys;
   private final ProducerTemplate routes;
-  private final LogAndRetry log;
+  private volatile Consumer replay;
+  private volatile int turns;
   private int inProgress;
   private long bytesInProgress;
-  private int room;
-  private long nextLook;
+  private boolean mayBeMore;
 
-  StoredMessages(
-      Workers workers, Calls calls, MessageKey keys, ProducerTemplate routes, LogAndRetry log) {
+  StoredMessages(Workers workers, Calls calls, MessageKey keys, ProducerTemplate routes) {
     this.workers = workers;
     this.calls = calls;
     this.keys = keys;
     this.routes = routes;
-    this.log = log;
+  }
+
+  @Override
+  public boolean begin(Consumer consumer, Endpoint endpoint) {
+    replay = consumer;
+    try {
+      int free = awaitReasonToLook();
+      turns = free > 0 ? workers.lanes().awaitTurnsOfStored(free, PAUSE) : 0;
+      if (free > 0 && turns == 0) {
+        lookAgain();
+      }
+      return turns > 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /**
-   * Looks whenever a message has ended, because the next of its ordering key may be due. Half of
-   * the workers and of the connections to a service stay free for fresh messages.
+   * Pauses unless more messages may be due, such as the next of an ordering key, and returns how
+   * many may be taken. A quarter of the workers stay free for fresh messages.
    */
-  @Override
-  public synchronized boolean begin(Consumer consumer, Endpoint endpoint) {
-    int most = Math.min((workers.count() + 1) / 2, Calls.AT_ONCE / 2);
-    int free = bytesInProgress > 1_000_000 ? 0 : most - inProgress;
-    room = Math.min(free, calls.pace().turnsOfStored());
-    if (room > 0 && System.nanoTime() / 1_000_000 >= nextLook) {
-      nextLook = System.nanoTime() / 1_000_000 + PAUSE_MILLIS;
-      return true;
-    }
-    pause();
-    return false;
-  }
-
   @SuppressWarnings("WaitNotInLoop") // The scheduler is the loop.
-  private synchronized void pause() {
-    try {
-      wait(20);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private synchronized int awaitReasonToLook() throws InterruptedException {
+    if (!mayBeMore) {
+      wait(PAUSE.toMillis());
     }
+    mayBeMore = false;
+    return bytesInProgress > 1_000_000 ? 0 : Math.max(1, workers.count() * 3 / 4) - inProgress;
   }
 
-  /** How many messages {@code take.sql} may take. */
-  public synchronized int room() {
-    return room;
-  }
-
-  /** Hands rows of {@code take.sql} to the workers. */
-  public void start(@Body List<Map<String, Object>> rows) throws JsonProcessingException {
-    for (Map<String, Object> row : rows) {
-      Delivery delivery = restore(row);
-      calls.pace().takeTurnOfStored();
-      count(delivery, 1);
-      workers.add(delivery);
-    }
-  }
-
-  private synchronized void count(Delivery delivery, int change) {
-    inProgress += change;
-    bytesInProgress += change * (long) delivery.message.getData().size();
-    nextLook = Long.MIN_VALUE;
+  private synchronized void lookAgain() {
+    mayBeMore = true;
     notifyAll();
   }
 
+  /** How many messages {@code take.sql} may take. */
+  public int room() {
+    return turns;
+  }
+
+  /** Hands rows of {@code take.sql} to the workers. */
+  public void start(@Body List<Map<String, Object>> rows) {
+    for (int unused = turns - rows.size(); unused > 0; unused--) {
+      calls.pace().passTurn(true);
+    }
+    rows.forEach(row -> start(row, System.nanoTime() + RUN.toNanos()));
+    if (!rows.isEmpty()) {
+      lookAgain();
+    }
+  }
+
+  private void start(Map<String, Object> row, long endOfRun) {
+    Delivery delivery = restore(row, new Table(row, endOfRun));
+    count(row, 1);
+    workers.add(delivery);
+  }
+
+  private synchronized void count(Map<String, Object> row, int change) {
+    inProgress += change;
+    bytesInProgress += change * (long) ((byte[]) row.get("payload")).length;
+  }
+
   /** Turns a row back into the message that the subscription delivered. */
-  private Delivery restore(Map<String, Object> row) throws JsonProcessingException {
-    Map<String, String> attributes = json.readValue((String) row.get("attributes"), STRINGS);
+  private Delivery restore(Map<String, Object> row, Table source) {
+    Map<String, String> attributes;
+    try {
+      attributes = json.readValue((String) row.get("attributes"), STRINGS);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
     String response = attributes.remove(RESPONSE);
     String key = (String) row.get("idempotency_key");
     PubsubMessage message =
@@ -124,38 +147,62 @@ public class StoredMessages implements PollingConsumerPollStrategy {
             keys.withKey(message, key),
             key,
             new Delivery.Row((Long) row.get("id"), failedAt, assigned),
-            new Table());
-    delivery.response = response;
+            source);
+    delivery.call.response = response;
     return delivery;
   }
 
   /** A message that is neither applied nor stored again keeps its row, and is due in a minute. */
   private final class Table implements Delivery.Source {
 
+    private final Map<String, Object> row;
+    private final long endOfRun;
+    private boolean hasNext;
+
+    Table(Map<String, Object> row, long endOfRun) {
+      this.row = row;
+      this.endOfRun = endOfRun;
+    }
+
     @Override
     public void attempt(Delivery delivery) {
-      try {
-        Exchange exchange = routes.send("direct:attempt", delivery::fill);
-        if (exchange.getException() != null) {
-          log.handleException(exchange.getException());
-        }
-      } catch (RuntimeException | Error e) {
-        log.handleException(e);
-      } finally {
-        count(delivery, -1);
+      Exchange exchange = routes.send("direct:attempt", delivery::fill);
+      if (exchange.getException() != null) {
+        throw RuntimeCamelException.wrapRuntimeCamelException(exchange.getException());
       }
     }
 
     @Override
     public boolean isOpen() {
-      return true;
+      return !routes.getCamelContext().isStopping() && !routes.getCamelContext().isStopped();
     }
 
     @Override
-    public void ack() {}
+    public boolean mayTakeNext() {
+      return row.get("ordering_key") != null
+          && System.nanoTime() - endOfRun < 0
+          && ServiceHelper.isStarted(replay)
+          && workers.lanes().takeTurnsOfStored(1) == 1;
+    }
 
     @Override
-    public void nack() {}
+    public void tookNext(Map<String, Object> next) {
+      start(next, endOfRun);
+      hasNext = true;
+    }
+
+    @Override
+    public void ack() {
+      count(row, -1);
+      if (!hasNext) {
+        lookAgain();
+      }
+    }
+
+    @Override
+    public void nack() {
+      ack();
+    }
   }
 
   @Override

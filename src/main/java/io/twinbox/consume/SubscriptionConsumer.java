@@ -42,6 +42,9 @@ public class SubscriptionConsumer extends DefaultConsumer {
    */
   private static final Duration MAX_LEASE = Duration.ofDays(31);
 
+  /** How long the messages of a killed process wait. The client would choose up to 10 minutes. */
+  private static final Duration MAX_EXTENSION = Duration.ofMinutes(1);
+
   /** The client acknowledges every 100 ms, so this also limits a process to 20,000 per second. */
   private static final long MAX_MESSAGES = 2_000;
 
@@ -95,6 +98,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
         clients
             .newSubscriber(subscription, receiver, receiver, streams)
             .setMaxAckExtensionPeriodDuration(MAX_LEASE)
+            .setMaxDurationPerAckExtensionDuration(MAX_EXTENSION)
             // It only hands messages to the workers.
             .setExecutorProvider(
                 InstantiatingExecutorProvider.newBuilder().setExecutorThreadCount(1).build())
@@ -124,7 +128,12 @@ public class SubscriptionConsumer extends DefaultConsumer {
                   subscription,
                   PubSubErrors.explain(subscriber.failureCause(), "roles/pubsub.subscriber"),
                   SECONDS_BETWEEN_CHECKS));
-      subscribe();
+      try {
+        subscribe();
+      } catch (RuntimeException e) {
+        // It would end the periodic check.
+        getExceptionHandler().handleException(e);
+      }
     } else if (outage != null) {
       health.down(
           subscription,
@@ -195,7 +204,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
       open.set(false);
       client = subscriber.stopAsync();
     }
-    workers.giveBack();
+    workers.lanes().giveBack();
     try {
       client.awaitTerminated(MAX_TIME_TO_STOP.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException | IllegalStateException e) {

@@ -65,31 +65,38 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
     return routeId.equals("attempt") ? new SpanPerAttempt() : null;
   }
 
+  private Span startSpan(Delivery delivery) {
+    Map<String, String> attributes = delivery.message.getAttributesMap();
+    // A service's own traceparent wins over that of Google's client.
+    Context parent = W3C.extract(Context.root(), attributes, new Attributes("googclient_"));
+    return tracer
+        .spanBuilder("process " + subscription)
+        .setParent(W3C.extract(parent, attributes, new Attributes("")))
+        .setSpanKind(SpanKind.CONSUMER)
+        .setAttribute("messaging.system", "gcp_pubsub")
+        .setAttribute("messaging.operation.name", "process")
+        .setAttribute("messaging.operation.type", "process")
+        .setAttribute("messaging.destination.name", topic)
+        .setAttribute("messaging.destination.subscription.name", subscription)
+        .setAttribute("messaging.message.id", delivery.message.getMessageId())
+        .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
+        // Until the handler runs, or something fails.
+        .setAttribute(OUTCOME, "duplicate")
+        .startSpan();
+  }
+
+  /** For a message that is stored without an attempt. */
+  void heldBack(Delivery delivery) {
+    startSpan(delivery).setAttribute(OUTCOME, "waiting").end();
+  }
+
   private final class SpanPerAttempt extends RoutePolicySupport {
 
     @Override
     @SuppressWarnings("MustBeClosedChecker") // By onExchangeDone, on the same thread.
     public void onExchangeBegin(Route route, Exchange exchange) {
       Delivery delivery = Delivery.of(exchange);
-      Map<String, String> attributes = delivery.message.getAttributesMap();
-      // A service's own traceparent wins over that of Google's client.
-      Context parent = W3C.extract(Context.root(), attributes, new Attributes("googclient_"));
-      delivery.trace =
-          tracer
-              .spanBuilder("process " + subscription)
-              .setParent(W3C.extract(parent, attributes, new Attributes("")))
-              .setSpanKind(SpanKind.CONSUMER)
-              .setAttribute("messaging.system", "gcp_pubsub")
-              .setAttribute("messaging.operation.name", "process")
-              .setAttribute("messaging.operation.type", "process")
-              .setAttribute("messaging.destination.name", topic)
-              .setAttribute("messaging.destination.subscription.name", subscription)
-              .setAttribute("messaging.message.id", delivery.message.getMessageId())
-              .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
-              // Until the handler runs, or something fails.
-              .setAttribute(OUTCOME, "duplicate")
-              .startSpan()
-              .makeCurrent();
+      delivery.trace = startSpan(delivery).makeCurrent();
     }
 
     @Override
@@ -107,7 +114,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
       CamelContext camel, NamedNode step, Processor target, Processor next) {
     return switch (String.valueOf(step.getId())) {
       case "apply-handle" -> before(target, exchange -> handling());
-      case "attempt-describe" ->
+      case "attempt-store" ->
           before(
               target,
               exchange -> failed(exchange.getProperty(Exchange.EXCEPTION_CAUGHT, Exception.class)));

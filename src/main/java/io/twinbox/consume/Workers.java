@@ -17,20 +17,28 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet("consume")
 class Workers implements DisposableBean {
 
+  private static final int CALLS_AT_ONCE = 64;
+
   private final ExecutorService threads;
   private final int count;
   private final Lanes lanes;
   private final Calls calls;
   private final SharedTransaction shared;
+  private final DeadLetters deadLetters;
   private final LogAndRetry log;
 
-  Workers(ConsumeProperties properties, Calls calls, SharedTransaction shared, LogAndRetry log) {
+  Workers(
+      LockWaits lockWaits,
+      Calls calls,
+      SharedTransaction shared,
+      DeadLetters deadLetters,
+      LogAndRetry log) {
     this.calls = calls;
     this.shared = shared;
+    this.deadLetters = deadLetters;
     this.log = log;
     lanes = new Lanes(calls.pace(), MessageMemory.FOR_HANDLERS);
-    // While half of them wait for responses, the others record calls or apply their messages.
-    count = calls.areNeeded() ? 2 * Calls.AT_ONCE : properties.concurrency();
+    count = calls.areNeeded() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
     threads = Executors.newFixedThreadPool(count, new CustomizableThreadFactory("consume-"));
     for (int i = 0; i < count; i++) {
       threads.execute(this::work);
@@ -46,9 +54,8 @@ class Workers implements DisposableBean {
     lanes.add(delivery);
   }
 
-  /** Gives back the messages that have not begun, of sources that have closed. */
-  void giveBack() {
-    lanes.giveBack();
+  Lanes lanes() {
+    return lanes;
   }
 
   private void work() {
@@ -56,8 +63,9 @@ class Workers implements DisposableBean {
       while (!threads.isShutdown()) {
         // A call is made before the transaction, which its message therefore cannot share.
         List<Run> runs = lanes.take(calls.areNeeded() ? 1 : shared.size());
-        if (runs.size() == 1 && runs.get(0).messages().size() == 1) {
-          attemptAlone(runs.get(0).messages().get(0));
+        List<Delivery> messages = runs.get(0).messages();
+        if (runs.size() == 1 && (messages.size() == 1 || messages.get(0).heldBack)) {
+          applyOrStore(messages);
           lanes.release(runs.get(0), true);
         } else {
           attemptTogether(runs);
@@ -68,25 +76,29 @@ class Workers implements DisposableBean {
     }
   }
 
-  /**
-   * A message that has begun is only given back if its source closes: another pod could go on with
-   * its ordering key at once, while this one still has later messages.
-   */
-  private void attemptAlone(Delivery delivery) throws InterruptedException {
-    do {
-      try {
-        delivery.source.attempt(delivery);
-        delivery.source.ack();
-        return;
-      } catch (RuntimeException | Error e) {
-        log.handleException(e);
-      } finally {
-        // A handler's bean may have interrupted the thread.
-        Thread.interrupted();
+  private void applyOrStore(List<Delivery> messages) {
+    try {
+      if (messages.get(0).heldBack) {
+        deadLetters.storeHeldBack(messages);
+      } else {
+        attemptAlone(messages.get(0));
       }
-      Thread.sleep(1_000);
-    } while (delivery.source.isOpen() && !threads.isShutdown());
-    delivery.source.nack();
+      messages.forEach(delivery -> delivery.source.ack());
+    } catch (Exception | Error e) {
+      log.handleException(e);
+      messages.forEach(delivery -> delivery.source.nack());
+    }
+    // A handler's bean may have interrupted the thread.
+    Thread.interrupted();
+  }
+
+  private void attemptAlone(Delivery delivery) throws Exception {
+    try {
+      delivery.source.attempt(delivery);
+    } catch (RuntimeException | Error e) {
+      // The handler has left its exchange in a state that keeps the route from storing it.
+      deadLetters.store(delivery, null, e);
+    }
   }
 
   private void attemptTogether(List<Run> runs) {

@@ -63,6 +63,10 @@ public final class SqlState {
     return any(failure, "55P03"::equals);
   }
 
+  public static boolean isCancelled(Throwable failure) {
+    return any(failure, "57014"::equals);
+  }
+
   public static boolean isPermissionDenied(Throwable failure) {
     return any(failure, PERMISSION_DENIED::equals);
   }

@@ -142,15 +142,18 @@ public class ConsumeBenchmark extends TwinboxTest {
   }
 
   private PubsubMessage invoice(Load load) {
+    return invoice("C-" + random.nextInt(load.customers), load.ordered);
+  }
+
+  static PubsubMessage invoice(String customer, boolean ordered) {
     String id = UUID.randomUUID().toString();
-    String customer = "C-" + random.nextInt(load.customers);
     return message(
         """
         {"event_id": "%s", "invoice_id": "INV-1", "customer_id": "%s", "event_type": "issued", "total": "119.50", \
         "currency": "EUR", "updated_at": "2026-01-01T12:00:00Z"}"""
             .formatted(id, customer),
         Map.of("outbox_id", id, "event_type", "issued", "schema_version", "1"),
-        load.ordered ? customer : "");
+        ordered ? customer : "");
   }
 
   private String url(boolean far) {

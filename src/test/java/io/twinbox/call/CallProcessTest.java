@@ -3,7 +3,6 @@ package io.twinbox.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.call.LocalProvider.Answer;
 import io.twinbox.call.LocalProvider.Request;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /** Calls of processes that are killed. */
+@Tag("long")
 class CallProcessTest extends TwinboxTest {
 
   private final LocalProvider provider = new LocalProvider(0);
@@ -79,7 +78,6 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void aProcessThatIsKilledBeforeItsAnswerOrBeforeItsCommitDoesNotChargeAgain() throws Exception {
     provider.hold();
     // Published again after each kill, because Pub/Sub waits a minute for the killed process.
@@ -107,7 +105,6 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void aProcessThatIsStoppedWhileItsCallHangsExitsAndTheCallIsRepeatedWithItsKey() {
     provider.hold();
     publish(List.of(invoice("INV-1", BigDecimal.TEN)));
@@ -125,7 +122,6 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void anEditedCallIsUsedWithoutLosingMessages() throws IOException {
     provider.answerAfter(Duration.ofMillis(20));
     start("consume", "provider.url=" + provider.url(), "provider.key=old", "twinbox.reload=true");
@@ -148,53 +144,5 @@ class CallProcessTest extends TwinboxTest {
     eventually().until(() -> count("charge") == published.get() && backlog() == 0);
     assertThat(provider.charges()).hasSize(published.get());
     assertThat(count("inbox_dead")).isZero();
-  }
-
-  @Test
-  @Tag("long")
-  void theProvidersTotalEqualsTheLedgerWhateverIsKilledOrLost() {
-    Random random = new Random(1);
-    provider.answerAfter(Duration.ofMillis(20));
-    provider.loseAnswers(0.05);
-    provider.answerWith(request -> random.nextInt(20) == 0 ? new Answer(503, "") : null);
-    List<PubsubMessage> invoices = new ArrayList<>();
-    BigDecimal total = BigDecimal.ZERO;
-    pod();
-    pod().ready();
-    for (int round = 0; round < 5; round++) {
-      for (int i = 0; i < 500; i++) {
-        BigDecimal amount = BigDecimal.valueOf(random.nextInt(1_000_000), 2);
-        total = total.add(amount);
-        invoices.add(invoice("INV-" + invoices.size(), amount));
-      }
-      int requests = provider.requests().size();
-      // With those before them, which a killed pod may have until its leases end.
-      publish(invoices.subList(Math.max(0, invoices.size() - 1_000), invoices.size()));
-      eventually().until(() -> provider.requests().size() > requests + 100);
-      pods.get(round).kill9();
-      pod().ready();
-    }
-    eventually()
-        .atMost(Duration.ofMinutes(5))
-        .untilAsserted(
-            () -> {
-              assertThat(count("charge"))
-                  .as(
-                      "charges, while these wait: %s",
-                      jdbc.queryForList(
-                          "SELECT idempotency_key, attempts, failures, due_at, reason FROM transactional_inbox_dead_letter LIMIT 5"))
-                  .isGreaterThanOrEqualTo(invoices.size());
-              assertThat(backlog()).as("messages in Pub/Sub").isZero();
-            });
-
-    System.out.printf(
-        "%,d invoices, %,d requests, %,d charges%n",
-        invoices.size(), provider.requests().size(), provider.charges().size());
-    assertThat(provider.charges()).hasSameSizeAs(invoices);
-    assertThat(provider.charges().stream().reduce(BigDecimal.ZERO, BigDecimal::add))
-        .isEqualByComparingTo(total);
-    assertThat(jdbc.queryForObject("SELECT sum(total) FROM charge", BigDecimal.class))
-        .isEqualByComparingTo(total);
-    assertThat(count("charge")).isEqualTo(invoices.size());
   }
 }

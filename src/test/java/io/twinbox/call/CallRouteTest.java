@@ -149,6 +149,7 @@ class CallRouteTest extends CallRouteFixture {
           409 | conflict                        | throwExceptionOnFailure=false | true
           409 | conflict                        | okStatusCodeRange=200-499     | true
           409 | idempotency_key_in_use          | okStatusCodeRange=200,409     | true
+          409 | A request is outstanding for this Idempotency-Key | okStatusCodeRange=200,409 | true
           422 | already processed or in progress |                              | true
           409 | idempotent_creation_conflict    |                               | false
           """)
@@ -157,6 +158,14 @@ class CallRouteTest extends CallRouteFixture {
     provider.answerWith(request -> new Answer(status, body));
     assertThat(failure(CHARGE + (option == null ? "" : "?" + option), true).isOutage())
         .isEqualTo(waits);
+  }
+
+  @Test
+  void aFirstRequestWaitsIfThatOfAnotherDeliveryHasOvertakenIt() {
+    provider.answerWith(request -> new Answer(409, "A request with this key is being processed"));
+    assertThat(failure(CHARGE + "?okStatusCodeRange=200,409").isOutage()).isTrue();
+    provider.answerWith(request -> new Answer(409, "The customer has an outstanding balance"));
+    assertThat(call(CHARGE + "?okStatusCodeRange=200,409", Map.of(), true)).contains("balance");
   }
 
   @Test
@@ -254,9 +263,9 @@ class CallRouteTest extends CallRouteFixture {
         request ->
             request.path().equals("/token") ? new Answer(200, "{\"access_token\": \"t\"}") : null);
     provider.hold();
-    ExecutorService threads = Executors.newFixedThreadPool(HttpSteps.MAX_CONNECTIONS);
+    ExecutorService threads = Executors.newFixedThreadPool(64);
     List<CompletableFuture<String>> calls =
-        IntStream.range(0, HttpSteps.MAX_CONNECTIONS)
+        IntStream.range(0, 64)
             .mapToObj(
                 i -> CompletableFuture.supplyAsync(() -> run("K" + i, Map.of(), false), threads))
             .toList();

@@ -4,22 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.call.CallTable.Known;
 import io.twinbox.call.Calls.Event;
+import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Types;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** What is recorded of calls, by database users who have only the rights of their roles. */
@@ -33,14 +38,7 @@ class CallTableTest extends TwinboxTest {
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     table =
         new CallTable(
-            new NamedParameterJdbcTemplate(as("consume")),
-            new CallProperties(Duration.ofHours(23)),
-            "ledger");
-  }
-
-  @AfterEach
-  void stop() {
-    table.destroy();
+            JdbcClient.create(as("consume")), new CallProperties(Duration.ofHours(23)), "ledger");
   }
 
   private DataSource as(String role) {
@@ -78,7 +76,26 @@ class CallTableTest extends TwinboxTest {
   }
 
   private Known begin(String key) {
-    return table.begin(new Event(key, null, true, null, null), new RouteVersion("route", true));
+    return table.begin(new Event(key, null, true, null), new RouteVersion("route", true));
+  }
+
+  /** Ends an attempt that has failed, as the route dead-letter does. */
+  private void end(String key, Known attempt, boolean notCarriedOut) {
+    JdbcClient.create(as("consume"))
+        .sql(
+            SqlResources.read("sql/call/end.sql")
+                .replace(":#${properties:twinbox.consumer}", "'ledger'")
+                .replace(":#", ":"))
+        .param("key", key)
+        .param("response", null, Types.VARCHAR)
+        .param("notCarriedOut", notCarriedOut)
+        .param("callBegan", attempt.began())
+        .update();
+    jdbc.update("UPDATE transactional_inbox_dead_letter SET last_dead_at = now()");
+  }
+
+  private String callState() {
+    return jdbc.queryForObject("SELECT call_state FROM inbox_message", String.class);
   }
 
   @ParameterizedTest
@@ -88,10 +105,10 @@ class CallTableTest extends TwinboxTest {
     long made = store("made", 10, 10, due);
     long neverMade = store("never-made", 10, 10, due);
     for (String key : new String[] {"refused", "made", "never-made"}) {
-      assertThat(begin(key)).returns(key, Known::key).returns(false, Known::maybeBusy);
+      Known call = begin(key);
+      assertThat(call).returns(key, Known::key).returns(false, Known::maybeBusy);
+      end(key, call, key.equals("refused"));
     }
-    table.notCarriedOut("refused");
-    jdbc.update("UPDATE transactional_inbox_dead_letter SET last_dead_at = now()");
 
     operate("call-repeat", Map.of("reason", "INC-1"));
     operate("call-answer", Map.of("id", "" + made, "answer", "found", "reason", "INC-2"));
@@ -123,19 +140,16 @@ class CallTableTest extends TwinboxTest {
   @Test
   void onlyTheRouteThatMadeACallRepeatsItWhileItsOutcomeIsUnknown() {
     begin("unknown");
-    begin("refused");
-    table.notCarriedOut("refused");
+    end("refused", begin("refused"), true);
 
     assertThat(
             table
-                .begin(
-                    new Event("unknown", null, true, null, null), new RouteVersion("edited", false))
+                .begin(new Event("unknown", null, true, null), new RouteVersion("edited", false))
                 .routeChanged())
         .isTrue();
     assertThat(
             table
-                .begin(
-                    new Event("refused", null, true, null, null), new RouteVersion("edited", false))
+                .begin(new Event("refused", null, true, null), new RouteVersion("edited", false))
                 .routeChanged())
         .isFalse();
     assertThat(begin("unknown").routeChanged()).as("after a rollback").isFalse();
@@ -150,7 +164,7 @@ class CallTableTest extends TwinboxTest {
     assertThat(begin("Müller 1").routeChanged()).isFalse();
     assertThat(begin("東京-1").routeChanged()).isTrue();
     assertThat(begin("spaced ").routeChanged()).isTrue();
-    Event event = new Event("suffixes", null, true, null, null);
+    Event event = new Event("suffixes", null, true, null);
     assertThat(table.begin(event, new RouteVersion("route", false)).routeChanged()).isTrue();
   }
 
@@ -158,9 +172,77 @@ class CallTableTest extends TwinboxTest {
   void aDuplicateOfAStoredMessageMakesNoCall() {
     store("stored", 1, 1, "tomorrow");
 
-    assertThat(
-            table.begin(
-                new Event("stored", null, false, null, null), new RouteVersion("route", true)))
+    assertThat(table.begin(new Event("stored", null, false, null), new RouteVersion("route", true)))
         .isNull();
+  }
+
+  @Test
+  void aCallIsInFlightUntilItsOwnAttemptEnds() {
+    store("twice", 1, 1, "tomorrow");
+    Known first = begin("twice");
+    Known second = begin("twice");
+
+    end("twice", second, true);
+    // The response to that statement was lost.
+    end("twice", second, true);
+    assertThat(callState()).isEqualTo("in flight");
+    end("twice", first, false);
+    assertThat(callState()).isEqualTo("unknown");
+  }
+
+  @Test
+  void theCallOfAProcessThatDiedIsInFlightForTenMinutes() {
+    store("killed", 1, 1, "tomorrow");
+    begin("killed");
+    jdbc.update("UPDATE transactional_inbox_call SET running[1] = now() - interval '10 minutes'");
+
+    assertThat(callState()).isEqualTo("unknown");
+  }
+
+  @Test
+  void aMessageIsNeitherDiscardedNorErasedWhileItsCallIsInFlight() {
+    long id = store("stored", 1, 1, "tomorrow");
+    Known stored = begin("stored");
+    begin("fresh");
+    store("called by 0.4.0", 1, 1, "tomorrow");
+    jdbc.update(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, last_called_at) VALUES ('ledger', 'called by 0.4.0', now())");
+    JdbcTemplate operator = new JdbcTemplate(as("maintain"));
+    String discard = "SELECT inbox_discard(array_agg(id), 'test') FROM inbox_message";
+
+    assertThat(operator.queryForObject(discard, Long.class)).isZero();
+    assertThat(
+            operator.queryForList(
+                "SELECT result FROM twinbox_erase('', 'ledger', ARRAY[?, 'fresh', 'called by 0.4.0'], 'test')",
+                String.class,
+                "" + id))
+        .hasSize(3)
+        .allMatch(result -> result.startsWith("skipped: its call is in flight"));
+    assertThat(count("transactional_inbox")).isZero();
+
+    end("stored", stored, false);
+    assertThat(operator.queryForObject(discard, Long.class)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT inbox_discard(array_agg(id), 'test') FROM inbox_message",
+        "DELETE FROM transactional_inbox_dead_letter; SELECT twinbox_erase('', 'ledger', '{late}', 'test')"
+      })
+  void noCallBeginsWhileItsMessageIsBeingDiscarded(String repair) throws Exception {
+    store("late", 1, 1, "tomorrow");
+    jdbc.execute("ALTER FUNCTION call_begin SET lock_timeout TO 0");
+    CompletableFuture<Known> call;
+    try (Connection operator = dataSource(databaseUrl).getConnection()) {
+      operator.setAutoCommit(false);
+      new JdbcTemplate(new SingleConnectionDataSource(operator, true)).execute(repair);
+      call = CompletableFuture.supplyAsync(() -> begin("late"));
+      awaitBlockedSessions(1);
+      operator.commit();
+    }
+
+    assertThat(call.join()).isNull();
+    assertThat(count("transactional_inbox_call")).isZero();
   }
 }

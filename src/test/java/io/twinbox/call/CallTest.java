@@ -131,17 +131,22 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void slowAnswersHoldNoDatabaseConnection() {
+  void eachPodMakes64CallsAtOnceWhichHoldNoDatabaseConnection() {
     provider.hold();
-    IntStream.range(0, 64).forEach(i -> invoice("INV-" + i));
-    eventually().until(() -> provider.requests().size() == 64);
+    long deliveries = pubSub.stats().deliveries();
+    IntStream.range(0, 300).forEach(i -> invoice("INV-" + i));
+    eventually().until(() -> pubSub.stats().deliveries() == deliveries + 300);
+    eventually().until(() -> provider.requests().size() >= 2 * 64);
     // Other routes use one now and then.
     for (ConfigurableApplicationContext pod : running()) {
       HikariPoolMXBean connections = pod.getBean(HikariDataSource.class).getHikariPoolMXBean();
       eventually().until(() -> connections.getActiveConnections() == 0);
     }
+    long calls = count("transactional_inbox_call");
     provider.release();
-    awaitCharges(64);
+
+    awaitCharges(300);
+    assertThat(calls).isEqualTo(2 * 64);
   }
 
   /** Taking a message counts as an attempt, even if it then only waits for a thread. */
@@ -157,12 +162,12 @@ class CallTest extends TwinboxTest {
         FROM generate_series(1, 300) AS i
         """);
     String taken = "transactional_inbox_dead_letter WHERE attempts > 0";
-    eventually().until(() -> provider.requests().size() == 64);
+    eventually().until(() -> provider.requests().size() == 2 * 48);
     long whileHeld = count(taken);
     provider.release();
 
     awaitCharges(300);
-    assertThat(whileHeld).as("half of the two pods' connections").isEqualTo(64);
+    assertThat(whileHeld).as("three quarters of the two pods' calls").isEqualTo(2 * 48);
   }
 
   @Test
@@ -195,9 +200,9 @@ class CallTest extends TwinboxTest {
       for (int i = 0; !pace(pod).isUnavailable(); i++) {
         pace(pod)
             .failed(
-                new Event("key " + i, null, false, null, null),
+                new Event("key " + i, null, false, null),
                 Instant.now(),
-                new CallException(true, false, ""));
+                new CallException(true, false, "", 0, Duration.ZERO, false));
       }
     }
 
@@ -212,16 +217,16 @@ class CallTest extends TwinboxTest {
     provider.answerWith(request -> request.key().startsWith("BAD") ? new Answer(500, "") : null);
     invoice("BAD-first", "customer");
     IntStream.range(0, 50).forEach(i -> invoice("behind-" + i, "customer"));
+    eventually().until(() -> count("inbox_message WHERE state = 'held back'") == 50);
     IntStream.range(0, 300).forEach(i -> invoice("BAD-" + i));
 
-    // At one probe every two seconds, these would have waited for minutes.
+    // At one probe a second, these would have waited for minutes.
     for (int i = 1; i <= 3; i++) {
       invoice("INV-" + i);
       int charges = i;
       eventually().atMost(Duration.ofMinutes(1)).until(() -> count("charge") == charges);
     }
 
-    eventually().until(() -> count("inbox_message WHERE state = 'held back'") == 50);
     assertThat(count("inbox_dead")).isZero();
     provider.answerWith(request -> null);
     jdbc.execute(
@@ -378,5 +383,26 @@ class CallTest extends TwinboxTest {
 
     awaitCharges(30);
     assertThat(provider.requests().stream().map(Request::key).toList()).isSorted();
+  }
+
+  @Test
+  void aServerErrorThatTheProviderWouldRepeatIsLeftToAnOperatorAtOnce() {
+    provider.answerWith(request -> new Answer(500, "", Map.of("Stripe-Should-Retry", "false")));
+    invoice("INV-1");
+
+    assertThat(reasonOfDeadLetter()).contains("answered 500", "may still complete the call");
+    assertThat(count("inbox_message WHERE call_state = 'unknown'")).isOne();
+    assertThat(provider.requests()).hasSize(1);
+  }
+
+  @Test
+  void theCallOfADiscardedMessageStaysOnRecordWhenItIsDeliveredAgain() {
+    callWithUnknownOutcome("24 hours");
+    reasonOfDeadLetter();
+    repair("inbox_discard(array_agg(id), 'refunded by hand')");
+    invoice("INV-1");
+
+    eventually().until(() -> backlog() == 0);
+    assertThat(count("inbox_message WHERE state = 'discarded' AND call_state = 'unknown'")).isOne();
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -65,7 +66,7 @@ public final class LocalProvider implements AutoCloseable {
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final HttpServer server;
   private volatile boolean holds;
-  private volatile Duration delay = Duration.ZERO;
+  private volatile BiFunction<Request, Answer, Duration> delay = (request, answer) -> Duration.ZERO;
   private volatile Function<Request, Answer> fault = request -> null;
   private volatile double lostAnswers;
 
@@ -100,7 +101,8 @@ public final class LocalProvider implements AutoCloseable {
     if (holds) {
       held.add(reply);
     } else {
-      CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, threads)
+      CompletableFuture.delayedExecutor(
+              delay.apply(request, answer).toMillis(), TimeUnit.MILLISECONDS, threads)
           .execute(reply);
     }
   }
@@ -153,6 +155,10 @@ public final class LocalProvider implements AutoCloseable {
   }
 
   public void answerAfter(Duration newDelay) {
+    answerAfter((request, answer) -> newDelay);
+  }
+
+  public void answerAfter(BiFunction<Request, Answer, Duration> newDelay) {
     delay = newDelay;
   }
 
@@ -182,7 +188,7 @@ public final class LocalProvider implements AutoCloseable {
     lastCharge.set(0);
     requests.clear();
     fault = request -> null;
-    delay = Duration.ZERO;
+    answerAfter(Duration.ZERO);
     lostAnswers = 0;
   }
 

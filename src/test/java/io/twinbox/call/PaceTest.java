@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How fast a process calls a service, on a clock that the test moves. */
@@ -22,10 +24,20 @@ class PaceTest {
   private Retry fails(String key, Instant failedAt, int status, int retryAfter) {
     now = now.plusNanos(1_000);
     return pace.failed(
-        new Event(key, null, failedAt != null, failedAt, null),
+        new Event(key, null, failedAt != null, failedAt),
         pace.began(),
         new CallException(
-            status != 402 && status != 403, false, "", status, Duration.ofSeconds(retryAfter)));
+            status != 402 && status != 403,
+            false,
+            "",
+            status,
+            Duration.ofSeconds(retryAfter),
+            false));
+  }
+
+  private void succeeds() {
+    pace.began();
+    pace.succeeded();
   }
 
   /** Offers a backlog for this long, and returns how many messages began. */
@@ -33,7 +45,7 @@ class PaceTest {
     int turns = 0;
     for (int millis = 0; millis < 1_000 * seconds; millis++) {
       now = now.plusMillis(1);
-      if (pace.takeTurn()) {
+      if (pace.takeTurn(false)) {
         turns++;
         call.run();
       }
@@ -44,11 +56,8 @@ class PaceTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 401, 403, 500, 503})
   void ifAllMessagesFailAlikeFewTryAndNoneIsBlamed(int status) {
-    assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(15, 20);
+    assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
     assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
-    assertThat(pace.turnsOfStored()).isOne();
-    pace.takeTurnOfStored();
-    assertThat(pace.turnsOfStored()).isZero();
 
     pace.succeeded();
 
@@ -89,7 +98,6 @@ class PaceTest {
     fails("first", null, status, 60);
 
     assertThat(turns(59, () -> {})).isZero();
-    assertThat(pace.turnsOfStored()).isZero();
     assertThat(turns(3, () -> {})).isPositive();
   }
 
@@ -105,8 +113,7 @@ class PaceTest {
               if (requests.merge(now.getEpochSecond(), 1, Integer::sum) > limit) {
                 fails("key " + now, null, 429, 0);
               } else {
-                pace.began();
-                pace.succeeded();
+                succeeds();
                 accepted[0]++;
               }
             });
@@ -115,5 +122,44 @@ class PaceTest {
     assertThat(all - accepted[0]).as("429s").isLessThan(200);
     turns(15, () -> {});
     assertThat(turns(1, () -> {})).isEqualTo(1_000);
+  }
+
+  @Test
+  void messagesThatAlwaysGet429StopSlowingDownOthersOnceOneSucceeds() {
+    Instant quiet = now;
+    IntStream.range(0, 60).forEach(i -> fails("limited " + i % 6, quiet, 429, 0));
+    assertThat(turns(2, this::succeeds)).isBetween(1, 2);
+
+    assertThat(IntStream.range(0, 60).mapToObj(i -> fails("limited " + i % 6, quiet, 429, 60)))
+        .containsOnly(Retry.BACKOFF);
+    assertThat(turns(10, this::succeeds)).isGreaterThan(100);
+  }
+
+  @Test
+  void aBacklogOfStoredMessagesFindsTheLimitToo() {
+    Instant outage = now;
+    now = now.plusSeconds(1);
+    IntStream.range(0, 25).forEach(i -> succeeds());
+    IntStream.range(0, 25).forEach(i -> fails("stored " + i, outage, 429, 0));
+
+    assertThat(turns(1, this::succeeds)).isBetween(15, 25);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"503, 2", "503, 20", "429, 2", "429, 5"})
+  void aFewFailuresDoNotKeepTheRateLowLongAfterALimit(int status, int percent) {
+    IntStream.range(0, 10).forEach(i -> fails("limited " + i, null, 429, 0));
+    Random random = new Random(1);
+    Runnable call =
+        () -> {
+          if (random.nextInt(100) < percent) {
+            fails("key " + now, null, status, 0);
+          } else {
+            succeeds();
+          }
+        };
+    turns(20, call);
+
+    assertThat(turns(10, call)).isGreaterThan(6_000);
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,33 @@ class ProviderPaceTest extends TwinboxTest {
 
     awaitCharges(1_000, "25 per second");
     assertThat(provider.requests()).hasSizeLessThan(1_400);
+  }
+
+  @Test
+  void messagesThatAlwaysGet429HoldUpNoOthers() {
+    provider.answerWith(request -> request.key().startsWith("BAD") ? new Answer(429, "") : null);
+    consume("secret");
+    invoices("BAD-", 6, "");
+    eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 2") == 6);
+    invoices("INV-", 100, "");
+
+    awaitCharges(100, "Beside six that get 429");
+  }
+
+  @Test
+  void someErrorsDoNotKeepTheRateLowAfterALimit() {
+    Random random = new Random(1);
+    provider.answerWith(
+        request ->
+            provider.requests().size() == 1
+                ? new Answer(429, "")
+                : random.nextInt(50) == 0 ? new Answer(503, "") : null);
+    consume("secret");
+    invoices("FIRST-", 1, "");
+    eventually().until(() -> count("charge") == 1);
+    invoices("INV-", 1_000, "");
+
+    awaitCharges(1_001, "One 429, and 2 % of 503");
   }
 
   @Test

@@ -2,6 +2,10 @@ package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -41,5 +45,75 @@ class ConsumeOneByOneTest extends ConsumeSpec {
     // Two transactions can begin in the same microsecond.
     assertThat(count("reading")).isGreaterThan(197);
     assertThat(calls("runs")).as("runs of the handler, which Hawtio counts").isEqualTo(200);
+  }
+
+  @Test
+  void anOutageDuringTheLastAttemptOfAStoredMessageDoesNotCount() throws Exception {
+    double failures = failuresToStore();
+    String database = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
+    try (Connection gate = closedGate();
+        Connection admin = dataSource(databaseUrl.replace(database, "postgres")).getConnection();
+        Statement statement = admin.createStatement()) {
+      jdbc.execute(
+          """
+          INSERT INTO transactional_inbox_dead_letter
+            (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, failures, due_at)
+          VALUES ('ledger', 'last', '1', 'gated', '{}', 'An old error', 2, 1, now())
+          """);
+      awaitSessionsAtGate(1);
+      statement.execute("ALTER DATABASE " + database + " ALLOW_CONNECTIONS false");
+      statement.execute(
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '%s' AND application_name = 'twinbox'"
+              .formatted(database));
+      try {
+        eventually().until(() -> failuresToStore() > failures);
+      } finally {
+        statement.execute("ALTER DATABASE " + database + " ALLOW_CONNECTIONS true");
+      }
+    }
+
+    eventually().until(() -> count("effect") + count("inbox_dead") == 1);
+    assertThat(effects()).containsExactly("gated");
+  }
+
+  private double failuresToStore() {
+    return running().stream()
+        .map(pod -> pod.getBean(MeterRegistry.class).get("camel.exchanges.failed"))
+        .flatMap(meter -> meter.tag("routeId", "dead-letter").counters().stream())
+        .mapToDouble(Counter::count)
+        .sum();
+  }
+
+  @Test
+  void aBurstOfStoredMessagesIsAnalyzedWithoutAutovacuum() {
+    jdbc.execute("ALTER TABLE transactional_inbox_dead_letter SET (autovacuum_enabled = off)");
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, message_id, payload, attributes, reason, attempts)
+        SELECT 'ledger', i, '', '{}', '', 0 FROM generate_series(1, 3000) AS i
+        """);
+
+    String planned = "pg_class WHERE relname = 'transactional_inbox_dead_letter'";
+    eventually().until(() -> count(planned + " AND reltuples = 3000") == 1);
+  }
+
+  @Test
+  void aStoredMessageTakesTheNextOfItsOrderingKeyAlong() {
+    jdbc.execute(
+        """
+        CREATE TABLE taken (id bigint);
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO taken VALUES (new.id); RETURN NULL; END';
+        CREATE TRIGGER note AFTER UPDATE ON transactional_inbox_dead_letter
+          FOR EACH ROW WHEN (new.attempts > old.attempts) EXECUTE FUNCTION note();
+        INSERT INTO transactional_inbox_dead_letter
+          (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, ordering_key, due_at)
+        SELECT 'ledger', i, i, convert_to(CAST(i AS text), 'UTF8'), '{}', '', 0, 'C', CASE i WHEN 100 THEN now() END
+        FROM generate_series(100, 299) AS i
+        """);
+    eventually().until(() -> count("effect") == 200);
+    jdbc.execute("DROP TRIGGER note ON transactional_inbox_dead_letter");
+
+    assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY seq", String.class)).isSorted();
+    assertThat(count("taken")).as("messages that had to be looked for").isLessThan(100);
   }
 }

@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +38,16 @@ abstract class ConsumeSpec extends TwinboxTest {
             uri: direct:handle
             steps:
               - to: sql:SELECT handle(convert_from(:#${body}, 'UTF8'))?noop=true
+              - to: sql:INSERT INTO effect (what) SELECT * FROM CAST(:#${variable.response} AS text) AS r WHERE r IS NOT NULL?noop=true
+              - filter:
+                  simple: ${bodyAs(String)} startsWith 'leaves'
+                  steps:
+                    - setHeader: {name: CamelSqlQuery, constant: "INSERT INTO effect (what) VALUES ('leftover')"}
+                    - filter:
+                        simple: ${bodyAs(String)} endsWith 'property'
+                        steps:
+                          - setProperty: {name: CamelExceptionHandled, constant: true}
+                    - throwException: {exceptionType: java.lang.IllegalStateException, message: fails on purpose}
               - filter:
                   simple: ${header.CamelGooglePubsubPublishTime.seconds} == 0
                   steps:
@@ -115,7 +127,11 @@ abstract class ConsumeSpec extends TwinboxTest {
   }
 
   private final List<String> settings =
-      new ArrayList<>(List.of("twinbox.consume.max-attempts=3", "twinbox.consume.concurrency=4"));
+      new ArrayList<>(
+          List.of(
+              "twinbox.consume.max-attempts=3",
+              "twinbox.consume.concurrency=4",
+              "twinbox.consume.lock-timeout=1s"));
 
   ConsumeSpec(String... settings) {
     this.settings.addAll(List.of(settings));
@@ -143,8 +159,8 @@ abstract class ConsumeSpec extends TwinboxTest {
   void empty() {
     awaitBacklog();
     jdbc.execute(
-        "TRUNCATE effect, script, transactional_inbox, transactional_inbox_failure,"
-            + " transactional_inbox_dead_letter");
+        "DELETE FROM transactional_inbox_dead_letter; DELETE FROM transactional_inbox_call;"
+            + " DELETE FROM transactional_inbox; DELETE FROM script; DELETE FROM effect");
     pubSub.faults().clear();
   }
 
@@ -225,6 +241,12 @@ abstract class ConsumeSpec extends TwinboxTest {
       eventually().until(() -> count("effect WHERE what LIKE 'other%'") == 100 && backlog() == 0);
       assertThat(count("inbox_failing WHERE last_error LIKE '%Waiting for a lock%'")).isEqualTo(80);
       assertThat(count("inbox_message WHERE attempts > 1")).as("1 while it is tried").isZero();
+      // A retry that has had the whole lock-timeout
+      String longest =
+          "SELECT max(query_start) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query_start < now() - interval '800 ms' AND datname = current_database()";
+      Timestamp began =
+          eventually().until(() -> jdbc.queryForObject(longest, Timestamp.class), Objects::nonNull);
+      eventually().until(() -> count("pg_stat_activity WHERE query_start = '" + began + "'") == 0);
       other.commit();
     }
 
@@ -505,6 +527,32 @@ abstract class ConsumeSpec extends TwinboxTest {
     eventually().until(() -> count("effect") == 20 && backlog() == 0);
     assertThat(count("transactional_inbox_dead_letter")).isZero();
     assertThat(pubSub.stats().nacks()).isEqualTo(nacks);
+  }
+
+  @Test
+  void nothingThatAHandlerLeavesInItsExchangeReachesTheStepsThatStoreIt() {
+    publish("leaves a header", key("header"));
+    publish("leaves a property", key("property"));
+
+    eventually().until(() -> count("inbox_dead WHERE attempts = 3") == 2 && backlog() == 0);
+    assertThat(effects()).isEmpty();
+  }
+
+  @Test
+  void aCallCountsAfterItsRouteHasBeenRemoved() {
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, answer)
+        VALUES ('ledger', 'answered', 1, 'charged'), ('ledger', 'unknown', 1, NULL), ('ledger', 'declined', 0, NULL)
+        """);
+    publish(
+        Stream.of("answered", "unknown", "declined")
+            .map(text -> message(text, key(text), ""))
+            .toList());
+
+    eventually().until(() -> count("inbox_dead WHERE key = 'unknown'") == 1 && backlog() == 0);
+    assertThat(effects()).containsExactly("answered", "charged", "declined");
+    assertThat(count("transactional_inbox_call")).isOne();
   }
 
   private static boolean awaitsConnection(ConfigurableApplicationContext pod) {

@@ -1,27 +1,41 @@
 package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.call.Pace;
 import io.twinbox.consume.Lanes.Run;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Which message begins next. */
 class LanesTest {
 
-  private final Lanes lanes = new Lanes(new Pace(InstantSource.system()), 100);
+  private final Pace pace = spy(new Pace(InstantSource.system()));
+  private final Lanes lanes = new Lanes(pace, 100);
 
   private void add(String key, String orderingKey, long memory) {
+    add(key, orderingKey, memory, null);
+  }
+
+  private void addStored(String key, String orderingKey) {
+    add(key, orderingKey, 0, new Delivery.Row(1, null, false));
+  }
+
+  private void add(String key, String orderingKey, long memory, Delivery.Row row) {
     Delivery.Source source = mock(Delivery.Source.class);
     when(source.isOpen()).thenReturn(true);
     Delivery delivery =
         new Delivery(
-            PubsubMessage.newBuilder().setOrderingKey(orderingKey).build(), key, null, source);
+            PubsubMessage.newBuilder().setOrderingKey(orderingKey).build(), key, row, source);
     delivery.memory = memory;
     lanes.add(delivery);
   }
@@ -49,6 +63,62 @@ class LanesTest {
     lanes.release(larger, true);
     next("would fit");
     next("behind it");
+  }
+
+  @Test
+  void freshAndStoredMessagesTakeTurns() throws InterruptedException {
+    add("first", "", 0);
+    add("second", "", 0);
+
+    next("first");
+    assertThat(lanes.takeTurnsOfStored(1)).isOne();
+    assertThat(lanes.takeTurnsOfStored(1)).isZero();
+    next("second");
+    assertThat(lanes.takeTurnsOfStored(3)).isEqualTo(3);
+  }
+
+  @Test
+  void freshMessagesWaitInTheirLaneForTheStoredOnesUnlessTheyAreMany() throws InterruptedException {
+    addStored("first", "C");
+    add("fresh", "C", 0);
+    Run first = next("first");
+    addStored("second", "C");
+    add("other key", "D", 0);
+    next("other key");
+    lanes.release(first, true);
+    Run second = next("second");
+
+    IntStream.range(0, 100).forEach(i -> add("later " + i, "C", 0));
+    addStored("third", "C");
+    lanes.release(second, true);
+    next("third");
+    next("fresh");
+  }
+
+  @Test
+  void messagesBehindOneThatHasToWaitAreStoredTogether() throws InterruptedException {
+    IntStream.range(0, 4).forEach(i -> add("event " + i, "C", 0));
+    Run failed = next("event 0");
+    failed.messages().get(0).hasToWait = true;
+    lanes.release(failed, true);
+    add("later", "C", 0);
+
+    Run behind = lanes.take(1).get(0);
+    assertThat(behind.messages()).hasSize(3).allMatch(delivery -> delivery.heldBack);
+    lanes.release(behind, true);
+    assertThat(next("later").messages().get(0).heldBack).isFalse();
+  }
+
+  /** Such as the only probe during an outage, when no stored message is due. */
+  @Test
+  @Timeout(60)
+  void aTurnThatIsPassedOnIsNoticed() throws InterruptedException {
+    doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
+        .when(pace)
+        .nanosUntilTurn();
+    add("fresh", "", 0);
+
+    next("fresh");
   }
 
   @Test

@@ -1,14 +1,20 @@
 package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.twinbox.local.LocalPostgres;
 import io.twinbox.testing.TwinboxTest;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.mock.env.MockEnvironment;
 
 @ExtendWith(OutputCaptureExtension.class)
 class RestoreCheckTest extends TwinboxTest {
@@ -52,5 +58,31 @@ class RestoreCheckTest extends TwinboxTest {
     assertThat(effects()).containsExactly("1", "2");
     assertThat(backlog()).isOne();
     assertThat(count("transactional_inbox_dead_letter")).isZero();
+  }
+
+  @Test
+  void aRestoreThatLosesOnlyAStoredMessageIsNoticedToo() throws SQLException {
+    RestoreCheck check =
+        new RestoreCheck(new MockEnvironment().withProperty("twinbox.consumer", "ledger"));
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox VALUES ('ledger', '1');
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)
+        VALUES ('ledger', '2', '2', '', '{}', '', 0)
+        """);
+    try (HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl(databaseUrl);
+      check.postProcessAfterInitialization(pool, "dataSource");
+      DataSource checked = pool.getDataSource();
+      check.applied("1");
+      check.stored("2");
+      checked.getConnection(LocalPostgres.USER, LocalPostgres.PASSWORD).close();
+
+      jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
+      restoreWith("'1'");
+
+      assertThatThrownBy(() -> checked.getConnection(LocalPostgres.USER, LocalPostgres.PASSWORD))
+          .hasMessageContaining("lost event 2, which this process stored");
+    }
   }
 }

@@ -1,13 +1,17 @@
 package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockingDetails;
 
 import io.twinbox.local.FreePort;
+import io.twinbox.pubsub.PubSubClients;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import io.twinbox.testing.TwinboxTest;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +21,7 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
+import org.apache.camel.Consumer;
 import org.apache.camel.spi.RouteController;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,23 +29,39 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 
 class SubscriptionConsumerTest extends TwinboxTest {
 
   @Test
   void aMissingSubscriptionIsReportedAndReadOnceItExists() {
     pubSub.createTopic(PROJECT, TOPIC);
-    PubSubHealthIndicator health = start("consume").getBean(PubSubHealthIndicator.class);
+    ConfigurableApplicationContext twinbox = start("consume");
+    PubSubHealthIndicator health = twinbox.getBean(PubSubHealthIndicator.class);
     eventually().until(() -> health.health().getStatus().equals(Status.DOWN));
     assertThat(health.health().getDetails().toString())
         .contains(SUBSCRIPTION_PATH)
         .contains("Create it");
+    // The next attempt to subscribe fails, as if there were no credentials for a moment.
+    Consumer consumer = twinbox.getBean(CamelContext.class).getRoute("consume").getConsumer();
+    PubSubClients failing = mock(PubSubClients.class);
+    ReflectionTestUtils.setField(consumer, "clients", failing);
+    eventually()
+        .until(
+            () ->
+                check(twinbox).startsWith("DOWN")
+                    && !mockingDetails(failing).getInvocations().isEmpty());
+    ReflectionTestUtils.setField(consumer, "clients", twinbox.getBean(PubSubClients.class));
 
     pubSub.createSubscription(PROJECT, SUBSCRIPTION, TOPIC);
     publish("event", Map.of("outbox_id", "late"));
 
     eventually().until(() -> effects().equals(List.of("event")));
     eventually().until(() -> health.health().getStatus().equals(Status.UP));
+    assertThat(consumer)
+        .as("the longest extension of a lease, which only minutes of waiting would show")
+        .hasFieldOrPropertyWithValue(
+            "subscriber.maxDurationPerAckExtension", Duration.ofMinutes(1));
   }
 
   @Test

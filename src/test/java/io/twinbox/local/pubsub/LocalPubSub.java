@@ -87,6 +87,11 @@ public final class LocalPubSub implements AutoCloseable {
     topics.publish(topic, messages);
   }
 
+  /** Takes back all messages that are being handled, as if their clients had fallen silent. */
+  public void expireLeases() {
+    topics.subscriptions().forEach(SubscriptionQueue::expireLeases);
+  }
+
   /** Deletes a topic, by its full name. Its subscriptions remain. */
   public void deleteTopic(String topic) {
     topics.deleteTopic(topic);

@@ -6,6 +6,7 @@ import com.google.pubsub.v1.Subscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -148,12 +149,20 @@ final class SubscriptionQueue {
     deliver();
   }
 
+  synchronized void expireLeases() {
+    leases.values().forEach(entry -> entry.deadline = System.nanoTime());
+    takeBackExpired();
+  }
+
   synchronized List<StreamingPull> streams() {
     return List.copyOf(streams);
   }
 
   /** Delivers to each stream in turn, one message at a time, while any has room. */
   synchronized void deliver() {
+    if (!ready.isEmpty()) {
+      Collections.rotate(streams, 1);
+    }
     boolean delivered = true;
     while (delivered && !ready.isEmpty()) {
       delivered = false;

@@ -1,0 +1,8 @@
+-- Records that an attempt has ended without effect on the database, and what became of its call. An operator's response stays.
+UPDATE transactional_inbox_call
+SET answer = coalesce(answer, :#response),
+    -- Only once, even if this statement is repeated.
+    open_calls = CASE WHEN :#notCarriedOut AND :#callBegan = ANY (running) THEN greatest(open_calls - 1, 0) ELSE open_calls END,
+    running = array_remove(running, :#callBegan)
+WHERE consumer = :#${properties:twinbox.consumer}
+  AND idempotency_key = :#key

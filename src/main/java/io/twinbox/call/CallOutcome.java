@@ -1,0 +1,34 @@
+package io.twinbox.call;
+
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
+import java.sql.Timestamp;
+
+/** What has become of a message's call in one attempt. It is stored if the attempt fails. */
+public final class CallOutcome {
+
+  /** Identifies the attempt in the table of calls. Null if it had nothing to call. */
+  public Timestamp began;
+
+  /** What the handler gets. Null if there is none, or the route has made no request. */
+  public String response;
+
+  /** Whether this attempt has certainly had no effect at the service. */
+  public boolean notCarriedOut;
+
+  /**
+   * Takes over a call that was made before {@code call.camel.yaml} was removed.
+   *
+   * @param answer the stored response, or null
+   * @param isOpen whether a request may have taken effect
+   */
+  public void ofRemovedRoute(String answer, boolean isOpen) {
+    response = answer == null ? response : answer;
+    if (response == null && isOpen) {
+      throw new RetryException(
+          Retry.NEVER,
+          "The message's call may have taken effect, and call.camel.yaml has been removed since. "
+              + Calls.SETTLE);
+    }
+  }
+}
