@@ -34,6 +34,8 @@ class RepositoryRoutesTest {
           .containsOnlyOnce("- route:\n")
           .as("intent is in description and note: Kaoto deletes comments")
           .doesNotContainPattern("(?m)^ *#")
+          .as("Hawtio cannot draw a route with an error handler, nor any other after it")
+          .doesNotContain("errorHandler:")
           .as("options are parameters")
           .doesNotContainPattern("uri: \\S+\\?")
           .as("an expression is written as `simple:` with `expression:`")
