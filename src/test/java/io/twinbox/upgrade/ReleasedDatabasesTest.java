@@ -67,7 +67,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
   @CsvSource({
     "24832b8, SELECT id FROM inbox_dead(), 2",
     "aaee968, SELECT id FROM inbox_dead, 2",
-    "0571087, SELECT id FROM inbox_dead, 1"
+    "0571087, SELECT id FROM inbox_dead, 1",
+    "f522c4a, SELECT id FROM inbox_dead, 2"
   })
   void nothingIsLostPublishedAgainOrAppliedAgain(String version, String deadLetters, int behindDead)
       throws Exception {
@@ -198,6 +199,35 @@ class ReleasedDatabasesTest extends TwinboxTest {
     }
     assertThat(count("charge")).isEqualTo(8);
     assertThat(count("charge WHERE charge_id IN ('ch_7', 'ch_found')")).isEqualTo(2);
+  }
+
+  /** The header of f522c4a.sql says what each message has been through. */
+  @Test
+  void aCallWhoseOutcomeIsUnknownIsRepeatedWithItsKey() throws Exception {
+    restore("f522c4a");
+    jdbc.execute(
+        """
+        UPDATE transactional_inbox_call SET called_at = now() - interval '1 hour' WHERE consumer = 'billing';
+        UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE id = 19
+        """);
+    createTopicAndSubscription(true);
+    try (LocalProvider provider = new LocalProvider(0)) {
+      start(
+          "consume",
+          "twinbox.topic-dir=src/test/resources/released/0571087-charges",
+          "twinbox.consumer=billing",
+          "twinbox.consume.key=payload.event_id",
+          "provider.url=" + provider.url(),
+          "provider.key=secret");
+      jdbc.execute("SELECT inbox_discard('{20}', 'test')");
+
+      eventually()
+          .until(() -> count("charge WHERE invoice_id IN ('silent-unknown', 'held-back')") == 2);
+      assertThat(provider.requests())
+          .extracting(LocalProvider.Request::key)
+          .containsExactlyInAnyOrder("silent-unknown", "held-back");
+    }
+    assertThat(count("inbox_dead WHERE consumer = 'billing'")).isOne();
   }
 
   /** Every event, with a state that does not depend on the time. */

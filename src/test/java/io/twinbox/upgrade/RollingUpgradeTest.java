@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.FileSystemUtils;
 
@@ -113,10 +115,12 @@ class RollingUpgradeTest extends TwinboxTest {
             IntStream.range(0, emitted).mapToObj(RollingUpgradeTest::event).toList());
   }
 
-  @Test
-  void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections() throws Exception {
-    Path jar = jar("0571087");
-    useEmptyDatabase("rolling_calls");
+  @ParameterizedTest
+  @ValueSource(strings = {"0571087", "f522c4a"})
+  void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
+      throws Exception {
+    Path jar = jar(version);
+    useEmptyDatabase("rolling_" + version);
     FileSystemUtils.copyRecursively(
         Path.of("src/test/resources/released/0571087-charges"), topicDir);
     jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));

@@ -39,7 +39,15 @@ class SchemaTest extends TwinboxTest {
                 "V5__compatibility.sql", 383353773,
                 "V6__waiting_messages.sql", -1138353219,
                 "V7__calls.sql", -2054547685,
-                "V8__newest_keys.sql", 1446422031));
+                "V8__newest_keys.sql", 1446422031))
+        .containsAllEntriesOf(
+            Map.of(
+                "V9__message_states.sql", 181730937,
+                "V10__erasure_and_retention.sql", -1085227894,
+                "V11__restore.sql", 928307393,
+                "V12__attributes.sql", 1086821004,
+                "V13__message_keys.sql", 1916698307,
+                "V14__ordering_key_statistics.sql", -923866602));
   }
 
   /** As after a move by logical replication. */
