@@ -161,6 +161,10 @@ public final class TwinboxProcess implements AutoCloseable {
     return this;
   }
 
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
   public long pid() {
     return process.pid();
   }

@@ -1,0 +1,181 @@
+package io.twinbox.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.faults.Provider.Trouble;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs a topic with ordering keys and a call through faults that overlap. The seed decides the
+ * faults and their order, but not how threads interleave. {@code mvn -Plong test
+ * -Dtest=MixedFaultsTest -Dseeds=1-50} runs more of them.
+ */
+class MixedFaultsTest extends Faults {
+
+  private static final int MAX_AT_ONCE = 3;
+
+  private final List<Fault> active = new ArrayList<>();
+  private final List<String> history = new ArrayList<>();
+  private final Instant start = Instant.now();
+  private int faults;
+
+  @Test
+  void eachKindOfFaultMeetsOthers() throws Exception {
+    begin(0, 1);
+    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+    Collections.shuffle(kinds, random);
+    judge(0, () -> endure(kinds, 500));
+  }
+
+  static LongStream seeds() {
+    String[] range = System.getProperty("seeds", "1-3").split("-");
+    return LongStream.rangeClosed(
+        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void eventsTakeEffectOnceAndTheBacklogDrainsAtTheNormalRate(long seed) throws Exception {
+    begin(seed, 2);
+    List<Kind> kinds = Stream.generate(() -> pick(List.of(Kind.values()))).limit(20).toList();
+    judge(
+        seed,
+        () -> {
+          provider.fail(Trouble.UNAVAILABLE, event -> true, 0.01);
+          double normal = Math.max(rate(false), rate(false));
+          endure(kinds, 2_000);
+          // A rate limit takes some seconds to lift.
+          double share = 0;
+          for (int i = 0; i < 5 && share < 0.5; i++) {
+            share = rate(true) / normal;
+          }
+          note("a stored backlog drains at %.2f of the first fresh one's rate".formatted(share));
+          assertThat(share).as("share of the normal rate").isGreaterThanOrEqualTo(0.5);
+        });
+  }
+
+  private void judge(long seed, Runnable run) {
+    try {
+      run.run();
+      checker.checkEffects();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError(
+          "Seed %d: %s%n%s".formatted(seed, e.getMessage(), String.join("\n", history)), e);
+    }
+    System.out.printf(
+        "Seed %d: %d faults, %,d events, %d discarded. %s%n",
+        seed, faults, events.count(), count("inbox_message"), history.get(history.size() - 1));
+  }
+
+  /** Begins one fault after another, and ends them in any order. */
+  private void endure(List<Kind> kinds, int maxMillis) {
+    for (Kind kind : kinds) {
+      while (active.size() > random.nextInt(MAX_AT_ONCE) && random.nextInt(3) > 0
+          || active.size() == MAX_AT_ONCE) {
+        end(pick(active));
+      }
+      Fault fault = begin(kind);
+      faults++;
+      active.add(fault);
+      note("begins: " + fault.name());
+      Instant next = Instant.now().plusMillis(maxMillis / 2 + random.nextInt(maxMillis));
+      await("the next fault", () -> send() && Instant.now().isAfter(next));
+      if (active.stream().noneMatch(Fault::stopsAll)) {
+        healthyKeysAdvance();
+      }
+    }
+    List.copyOf(active).forEach(this::end);
+    drain();
+    note("the backlog has drained");
+  }
+
+  private void end(Fault fault) {
+    fault.end().run();
+    active.remove(fault);
+    note("ends: " + fault.name());
+  }
+
+  /** The load: one busy customer, and some others. */
+  private boolean send() {
+    if (!quiet) {
+      events.send(CUSTOMERS.get(0), 1);
+      events.send(CUSTOMERS.get(events.count() / 2 % CUSTOMERS.size()), 1);
+    }
+    return true;
+  }
+
+  private void healthyKeysAdvance() {
+    int first = events.count();
+    for (int i = 0; i < 4; i++) {
+      events.send("healthy " + events.count(), 10);
+    }
+    String applied = "entry WHERE event BETWEEN %d AND %d".formatted(first, events.count() - 1);
+    await("healthy keys", () -> count(applied) >= 40);
+  }
+
+  private void drain() {
+    await(
+        "the end of the backlog",
+        () -> {
+          operator.replay();
+          return backlog() == 0 && count("inbox_message WHERE state <> 'discarded'") == 0;
+        });
+  }
+
+  /** Events per second for a backlog of eight keys, in Pub/Sub or behind dead letters. */
+  private double rate(boolean stored) {
+    List<String> customers = CUSTOMERS.subList(0, 8);
+    if (stored) {
+      customers.forEach(customer -> events.sendPoison(customer, Checker.MAX_ATTEMPTS, false));
+    }
+    customers.forEach(customer -> events.send(customer, 75));
+    if (stored) {
+      await("dead letters", () -> backlog() == 0 && count("inbox_dead") == customers.size());
+    }
+    long began = System.nanoTime();
+    drain();
+    return 600e9 / (System.nanoTime() - began);
+  }
+
+  /** Meanwhile, faults act and dead letters are checked. */
+  private void await(String what, Callable<Boolean> condition) {
+    try {
+      eventually()
+          .atMost(Duration.ofSeconds(90))
+          .pollInterval(Duration.ofMillis(50))
+          .pollInSameThread()
+          .until(
+              () -> {
+                active.forEach(fault -> fault.meanwhile().run());
+                checker.checkDeadLetters();
+                return condition.call();
+              });
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(
+          "No progress while waiting for %s. In Pub/Sub: %d. Stored: %s"
+              .formatted(
+                  what,
+                  backlog(),
+                  jdbc.queryForList(
+                      "SELECT state, call_state, left(last_error, 60) AS error, count(*) FROM inbox_message WHERE state <> 'held back' GROUP BY 1, 2, 3")),
+          e);
+    }
+  }
+
+  private void note(String line) {
+    history.add("%3d s  %s".formatted(Duration.between(start, Instant.now()).toSeconds(), line));
+  }
+}

@@ -1,0 +1,64 @@
+package io.twinbox.faults;
+
+import io.twinbox.faults.Provider.Charge;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Repairs stored messages as the docs say, whatever the pods are doing with them. */
+record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker checker) {
+
+  /** Settles the calls that the provider has given up on, and replays all other dead letters. */
+  void replay() {
+    checker.checkDeadLetters();
+    for (Map<String, Object> letter :
+        jdbc.queryForList("SELECT id, key, last_error FROM inbox_dead WHERE NOT replay")) {
+      Event event = event(letter);
+      Object id = letter.get("id");
+      Optional<Charge> charge =
+          provider.charges().stream().filter(made -> made.event().equals(event)).findAny();
+      if (!letter.get("last_error").toString().contains("call-answer")) {
+        repair("inbox_replay(ARRAY[?], 'fixed')", id);
+      } else if (charge.isPresent()) {
+        repair("call_answer(?, ?, 'found')", id, charge.get().response());
+      } else if (!repair("call_repeat(ARRAY[?], true, 'not found')", id)) {
+        // The call of a killed pod counts as in flight for ten minutes.
+        jdbc.update(
+            "UPDATE transactional_inbox_call SET running = '{}' WHERE idempotency_key = ? AND now() - interval '15 s' > ALL (running)",
+            letter.get("key"));
+      }
+    }
+  }
+
+  /** Discards a message that has failed, or the one whose turn has come. */
+  void discard(Random random) {
+    List<Map<String, Object>> stored =
+        jdbc.queryForList(
+            "SELECT id, key FROM inbox_message WHERE state IN ('dead', 'retrying', 'due') AND ordering_key NOT LIKE 'healthy%'");
+    if (!stored.isEmpty()) {
+      Map<String, Object> message = stored.get(random.nextInt(stored.size()));
+      if (repair("inbox_discard(ARRAY[?], 'not wanted')", message.get("id"))) {
+        checker.discarded(event(message));
+      }
+    }
+  }
+
+  private Event event(Map<String, Object> message) {
+    return events.get(Integer.parseInt((String) message.get("key")));
+  }
+
+  private boolean repair(String function, Object... arguments) {
+    try {
+      // A frozen pod may hold the message.
+      return jdbc.queryForObject(
+          "SELECT %s = 1 FROM set_config('lock_timeout', '300ms', true)".formatted(function),
+          Boolean.class,
+          arguments);
+    } catch (PessimisticLockingFailureException e) {
+      return false;
+    }
+  }
+}

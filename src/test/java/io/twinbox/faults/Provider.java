@@ -1,0 +1,129 @@
+package io.twinbox.faults;
+
+import io.twinbox.call.LocalProvider;
+import io.twinbox.call.LocalProvider.Answer;
+import io.twinbox.call.LocalProvider.Request;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/** Charges once for each key, fails as it is told to, and keeps its own records. */
+final class Provider implements AutoCloseable {
+
+  enum Trouble {
+    TOO_MANY_REQUESTS,
+    UNAVAILABLE,
+    REFUSAL,
+    /** Charges, and responds late or after the caller's timeout. */
+    SLOW,
+    /** May charge, and responds with a 500 whenever it sees the key. */
+    FINAL_ERROR
+  }
+
+  record Charge(Event event, String response) {}
+
+  private record Rule(Trouble trouble, Predicate<Event> events, double share) {}
+
+  private static final Answer FINAL = new Answer(500, "", Map.of("Stripe-Should-Retry", "false"));
+
+  private final LocalProvider server = new LocalProvider(0);
+  private final IntFunction<Event> events;
+  private final Random random;
+  private final List<Rule> rules = new ArrayList<>();
+  private final Map<String, Answer> responses = new HashMap<>();
+  private final Map<String, Instant> busyUntil = new HashMap<>();
+  private final List<Charge> charges = new ArrayList<>();
+  private final Map<Event, Integer> requests = new HashMap<>();
+  private final Map<Event, Integer> refusals = new HashMap<>();
+
+  Provider(IntFunction<Event> events, long seed) {
+    this.events = events;
+    this.random = new Random(seed);
+    server.answerWith(this::answer);
+    server.answerAfter(this::delay);
+  }
+
+  /** Fails this share of the requests for some events, and returns what ends that. */
+  synchronized Runnable fail(Trouble trouble, Predicate<Event> affected, double share) {
+    Rule rule = new Rule(trouble, affected, share);
+    rules.add(rule);
+    return () -> end(rule);
+  }
+
+  private synchronized void end(Rule rule) {
+    rules.remove(rule);
+  }
+
+  private synchronized Answer answer(Request request) {
+    String key = request.key();
+    Event event = events.apply(Integer.parseInt(key.split("/")[0]));
+    requests.merge(event, 1, Integer::sum);
+    if (busyUntil.getOrDefault(key, Instant.MIN).isAfter(Instant.now())) {
+      return new Answer(409, "A request is outstanding for this Idempotency-Key");
+    }
+    Trouble trouble =
+        rules.stream()
+            .filter(rule -> rule.events.test(event) && random.nextDouble() < rule.share)
+            .map(Rule::trouble)
+            .findFirst()
+            .orElse(null);
+    if (trouble == Trouble.TOO_MANY_REQUESTS || trouble == Trouble.UNAVAILABLE) {
+      return new Answer(trouble == Trouble.UNAVAILABLE ? 503 : 429, "");
+    }
+    if (trouble == Trouble.SLOW) {
+      busyUntil.put(key, Instant.now().plusMillis(500 + random.nextInt(2_500)));
+    }
+    if (responses.containsKey(key)) {
+      return responses.get(key);
+    }
+    if (trouble == Trouble.REFUSAL) {
+      refusals.merge(event, 1, Integer::sum);
+      return new Answer(402, "");
+    }
+    Answer response = new Answer(201, "charge " + charges.size());
+    if (trouble != Trouble.FINAL_ERROR || random.nextBoolean()) {
+      charges.add(new Charge(event, response.body()));
+    }
+    responses.put(key, trouble == Trouble.FINAL_ERROR ? FINAL : response);
+    return responses.get(key);
+  }
+
+  private synchronized Duration delay(Request request, Answer answer) {
+    Instant now = Instant.now();
+    Instant end = busyUntil.getOrDefault(request.key(), now);
+    return answer.status() != 409 && end.isAfter(now)
+        ? Duration.between(now, end)
+        : Duration.ofMillis(5);
+  }
+
+  String url() {
+    return server.url();
+  }
+
+  synchronized List<Charge> charges() {
+    return List.copyOf(charges);
+  }
+
+  synchronized int requests(Event event) {
+    return requests.getOrDefault(event, 0);
+  }
+
+  synchronized int refusals(Event event) {
+    return refusals.getOrDefault(event, 0);
+  }
+
+  synchronized boolean hasGivenUpOn(Event event) {
+    return FINAL.equals(responses.get("" + event.number()));
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}
