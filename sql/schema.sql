@@ -82,6 +82,7 @@ CREATE TABLE pubsub_outbox (
 CREATE INDEX pubsub_outbox_by_age ON pubsub_outbox (created_at);
 CREATE INDEX pubsub_outbox_by_topic ON pubsub_outbox (topic_name, created_at);
 CREATE TRIGGER pubsub_outbox_enqueue AFTER INSERT ON pubsub_outbox REFERENCING NEW TABLE AS inserted FOR EACH STATEMENT EXECUTE FUNCTION pubsub_outbox_enqueue();
+CREATE TRIGGER pubsub_outbox_enqueue_in_replica_role AFTER INSERT ON pubsub_outbox REFERENCING NEW TABLE AS inserted FOR EACH STATEMENT WHEN (current_setting('twinbox.emitting'::text, true) = 'on'::text) EXECUTE FUNCTION pubsub_outbox_enqueue();
 
 -- Events that were published (message_id) or discarded by an operator (discard_reason). Kept when retention deletes the
 -- payload, so that an event is never queued twice.
@@ -221,6 +222,15 @@ CREATE TABLE twinbox_audit (
   reason text NOT NULL,
   ids text[] NOT NULL,
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
+);
+
+-- The values that a setting may have for a consumer, a subscription or a topic: the first that was used, and those that an
+-- operator has accepted.
+CREATE TABLE twinbox_name (
+  setting text COLLATE "C" NOT NULL,
+  used_by text COLLATE "C" NOT NULL,
+  value text COLLATE "C" NOT NULL,
+  CONSTRAINT twinbox_name_pkey PRIMARY KEY (setting, used_by, value)
 );
 
 -- The twinbox.maintain.payload-retention of each maintain. If several have the same topic, its payloads are kept for the
@@ -555,7 +565,7 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   outbox_put for a text payload, which is sent as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   Defined in V1, V5, V10.
+--   Defined in V1, V5, V10, V17.
 
 -- outbox_put_accept_maps() RETURNS void
 --   Replaces the forms of outbox_put, once, if an administrator has created the casts of sql/upgrade/outbox-put-maps.sql.
@@ -605,6 +615,10 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 -- pubsub_outbox_enqueue() RETURNS trigger
 --   Defined in V1, V5, V12.
 
+-- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
+--   Allows another value for a name that is recorded.
+--   Defined in V18.
+
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair and returns the number of ids. Every function that repairs something ends with it.
 --   Defined in V4.
@@ -613,3 +627,7 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
 --   Their ids stay, so those that have not taken effect never do.
 --   Defined in V10, V15.
+
+-- twinbox_use_names(settings text[], users text[], names text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
+--   Returns the names of a process that differ from the recorded ones. If none does, records those that are new.
+--   Defined in V18.

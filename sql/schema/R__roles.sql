@@ -1,8 +1,7 @@
 -- What each Twinbox role may do: what the statements of its route set need, and nothing more.
 --
--- Flyway runs this file whenever it has changed. Roles belong to the server, so an administrator creates them
--- (sql/roles/create-roles.sql). If they are created after the first migration, run this file once more with psql, as the owner of
--- the tables.
+-- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
+-- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -19,6 +18,7 @@ BEGIN
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
+             WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
              -- The first version had a role for people who repair.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
@@ -29,7 +29,7 @@ BEGIN
         'outbox_put', 'pubsub_outbox_enqueue', 'inbox_key_is_free', 'inbox_wake_next', 'inbox_analyze',
         'outbox_replay', 'outbox_discard', 'outbox_republish', 'inbox_replay', 'inbox_discard', 'inbox_assign_key',
         'produce_set_watermark', 'produce_clear_rejects', 'twinbox_audit_add', 'call_repeat', 'call_answer',
-        'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls',
+        'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'twinbox_use_names', 'twinbox_accept_name',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set')
   LOOP
@@ -44,6 +44,15 @@ BEGIN
     IF has_roles AND callers IS NOT NULL THEN
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %s', routine, callers);
     END IF;
+  END LOOP;
+  -- These act with the caller's rights, or grant none.
+  FOR routine IN
+    SELECT oid
+    FROM pg_proc
+    WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
+      AND proname IN ('inbox_take', 'call_begin', 'produce_billed_today', 'outbox_put_accept_maps')
+  LOOP
+    EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;
 END
 $$;
@@ -84,7 +93,7 @@ BEGIN
     inbox_message,
     produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed
     TO twinbox_maintain;
-  GRANT SELECT ON transactional_inbox_consumer TO twinbox_maintain;
+  GRANT SELECT ON transactional_inbox_consumer, twinbox_name TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
   -- Locking a row takes an UPDATE right. This column is generated, so nobody can write it.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;

@@ -38,6 +38,8 @@ final class Call {
 
   private Object payload;
   private boolean effective;
+  private boolean hasRequested;
+  private boolean hasSetBody;
 
   /** A failure that ends the call, whatever the route makes of it. */
   private Exception fatal;
@@ -75,7 +77,23 @@ final class Call {
       // For example, a second provider must not charge while the first one may have.
       throw fatal;
     }
+    hasRequested = true;
     return new Request(exchange, expectsConflict);
+  }
+
+  /** Notes that a step has set the body. */
+  void setBody(Exchange exchange) {
+    hasSetBody = true;
+    Leftovers.of(exchange).keepBody(exchange);
+  }
+
+  boolean hasRequested() {
+    return hasRequested;
+  }
+
+  /** Otherwise the body is still the event's payload. */
+  boolean hasResponse() {
+    return hasRequested || hasSetBody;
   }
 
   /** Throws the failure if there is no response. */

@@ -28,7 +28,7 @@ class CallRoute {
   }
 
   /**
-   * Returns the response.
+   * Returns the response, or null if the route has made no request and set no body.
    *
    * @param fill copies the message into that of the route
    */
@@ -38,7 +38,7 @@ class CallRoute {
     call.begin(exchange);
     routes.send("direct:call", exchange);
     call.end(exchange);
-    return text(exchange.getMessage());
+    return call.hasResponse() ? text(exchange.getMessage()) : null;
   }
 
   /** Returns what the route ends with as text that PostgreSQL can store. */

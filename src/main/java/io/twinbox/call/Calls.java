@@ -113,9 +113,15 @@ public class Calls {
     Timer.Sample start = Timer.start();
     Instant began = pace.began();
     try {
-      outcome.response = route.run(request, new Call(known.key(), known.maybeBusy()));
-      pace.succeeded();
-      start.stop(answered);
+      Call call = new Call(known.key(), known.maybeBusy());
+      outcome.response = route.run(request, call);
+      if (call.hasRequested()) {
+        pace.succeeded();
+        start.stop(answered);
+      } else {
+        outcome.notCarriedOut = true;
+        pace.passTurn(event.stored);
+      }
     } catch (CallException e) {
       Retry retry = pace.failed(event, began, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);

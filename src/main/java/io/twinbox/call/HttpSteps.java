@@ -70,7 +70,7 @@ class HttpSteps {
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
       case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
       case "setBody", "transform", "script", "bean" ->
-          exchange -> () -> Leftovers.of(exchange).keepBody(exchange);
+          exchange -> () -> Call.of(exchange).setBody(exchange);
       case "unmarshal", "convertBodyTo" ->
           exchange -> {
             Object original = exchange.getMessage().getBody();

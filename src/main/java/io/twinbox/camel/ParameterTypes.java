@@ -74,6 +74,7 @@ public final class ParameterTypes {
   private final boolean divides;
   private final ServerErrorMessage untypedError;
   private final Description description;
+  private final TableVersions tables;
   private final List<Map<String, Description>> alternatives = new ArrayList<>();
   private final Map<Integer, Boolean> storedAsInteger = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> partners = new ConcurrentHashMap<>();
@@ -95,6 +96,15 @@ public final class ParameterTypes {
     Description untyped = describe(database, jdbc, declared);
     untypedError = untyped.error();
     description = complete(database, untyped, CANDIDATES, new HashSet<>());
+    tables = TableVersions.read(database, null);
+  }
+
+  /**
+   * Whether the tables are as they were. Parsing the statement locks them, so that they stay so.
+   */
+  boolean isCurrent(Connection database) throws SQLException {
+    return describe(database, jdbc, description.declared()).error() == null
+        && tables.equals(TableVersions.read(database, tables.tables()));
   }
 
   /** Why PostgreSQL cannot parse the statement, or null. */

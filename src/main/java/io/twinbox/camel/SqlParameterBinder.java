@@ -60,10 +60,12 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
     ParameterTypes types(Connection database) throws SQLException {
       // An error may be gone after the next migration.
-      if (types == null || types.error() != null) {
-        types = new ParameterTypes(parameters, database);
+      ParameterTypes known = types;
+      if (known == null || known.error() != null) {
+        known = new ParameterTypes(parameters, database);
+        types = known;
       }
-      return types;
+      return known;
     }
   }
 
@@ -130,8 +132,14 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     if (!arguments.values().isEmpty()) {
       Connection database = prepared.getConnection();
       Parsed statement = arguments.statement();
-      new TypedValues(statement.parameters, statement.types(database), arguments.values(), database)
-          .bindTo(prepared);
+      ParameterTypes types = statement.types(database);
+      List<Object> values = arguments.values();
+      if (!new TypedValues(statement.parameters, types, values, database).bindTo(prepared)
+          && !types.isCurrent(database)) {
+        statement.types = null;
+        new TypedValues(statement.parameters, statement.types(database), values, database)
+            .bindTo(prepared);
+      }
     }
   }
 

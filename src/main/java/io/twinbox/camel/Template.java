@@ -3,6 +3,7 @@ package io.twinbox.camel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -23,23 +24,36 @@ public final class Template extends SimpleExpression {
   private static final Pattern TRUSTED =
       Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
 
+  /** What URLEncoder makes of a value that it has to change. */
+  private static final Pattern ENCODED = Pattern.compile("[\\w.*-]*+[+%][\\w.*+%-]*");
+
   /**
    * @param escaper says how to escape a value that follows this text, in which other values are "_"
+   * @param isEncoded whether the route has escaped a value, given as it is written, itself
    */
   public Template(
-      CamelContext camel, String text, Function<String, UnaryOperator<String>> escaper) {
+      CamelContext camel,
+      String text,
+      Function<String, UnaryOperator<String>> escaper,
+      Predicate<String> isEncoded) {
     super(text);
     String resolved = camel.resolvePropertyPlaceholders(text).trim();
-    setExpressionValue(new Parser(camel, resolved, escaper).parseExpression());
+    setExpressionValue(new Parser(camel, resolved, escaper, isEncoded).parseExpression());
   }
 
   private static final class Parser extends SimpleExpressionParser {
 
     private final Function<String, UnaryOperator<String>> escaper;
+    private final Predicate<String> isEncoded;
 
-    Parser(CamelContext camel, String text, Function<String, UnaryOperator<String>> escaper) {
+    Parser(
+        CamelContext camel,
+        String text,
+        Function<String, UnaryOperator<String>> escaper,
+        Predicate<String> isEncoded) {
       super(camel, text, true, new SimpleFunctions(camel));
       this.escaper = escaper;
+      this.isEncoded = isEncoded;
     }
 
     @Override
@@ -53,10 +67,14 @@ public final class Template extends SimpleExpression {
             node instanceof LiteralNode || TRUSTED.matcher(node.toString()).lookingAt()
                 ? UnaryOperator.identity()
                 : escaper.apply(before.toString());
+        boolean encoded = isEncoded.test(node.toString());
         before.append(node instanceof LiteralNode literal ? literal.getText() : "_");
         parts.add(
             exchange -> {
               String value = part.evaluate(exchange, String.class);
+              if (encoded && value != null && ENCODED.matcher(value).matches()) {
+                return value;
+              }
               return value == null && nodes.size() == 1
                   ? null
                   : escape.apply(value == null ? "" : value);

@@ -52,19 +52,38 @@ record TypedValues(
    */
   private record Literal(String text, String type) {}
 
-  void bindTo(PreparedStatement prepared) throws SQLException {
+  /**
+   * Returns false if a value may have been changed on the way, which only its column can justify.
+   */
+  boolean bindTo(PreparedStatement prepared) throws SQLException {
     BitSet compared = comparedNumbers();
+    boolean unchanged = true;
     int index = 0;
     for (int i = 0; i < values.size(); i++) {
       for (Object value : statement.all().get(i).list() ? elements(i) : singleton(values.get(i))) {
-        set(
-            prepared,
-            ++index,
+        Object converted =
             compared.get(i) && !(value instanceof Collection)
                 ? new Literal(Objects.toString(value, null), "numeric")
-                : convert(i, value));
+                : convert(i, value);
+        set(prepared, ++index, converted);
+        unchanged &= !(converted instanceof Literal literal) || isUnchanged(i, value, literal);
       }
     }
+    return unchanged;
+  }
+
+  /** Whether a column that has become text, or more precise, would still get the whole value. */
+  private boolean isUnchanged(int i, Object value, Literal literal) {
+    String text = literal.text();
+    return text == null
+        || switch (Objects.toString(literal.type(), "")) {
+          case "int2", "int4", "int8" -> text.equals(value.toString()) && !types.mayBeDivided(i);
+          case "numeric", "float4", "float8" -> isNumber(value);
+          case "date" -> text.length() == "2026-04-03".length();
+          case "uuid" -> text.matches("[0-9a-f-]{36}");
+          case "bool" -> text.equals("true") || text.equals("false");
+          default -> true;
+        };
   }
 
   private Collection<?> elements(int i) {
@@ -156,7 +175,9 @@ record TypedValues(
       return number(i, type.substring(1), value.toString());
     }
     if (value instanceof String string) {
-      return type.equals("text") || types.accepts(database, i, "varchar")
+      // A citext that is compared with a varchar would be compared as text.
+      boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
+      return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
           ? value
           : new Literal(string, types.declared(i));
     }

@@ -28,7 +28,7 @@ final class CheckCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "FOLDER",
-      description = "The topic's folder (default: TWINBOX_TOPIC_DIR)")
+      description = "A topic's folder, or one with topics below it (default: TWINBOX_TOPIC_DIR)")
   private Path folder;
 
   @Option(
@@ -44,6 +44,23 @@ final class CheckCommand implements Callable<Integer> {
   public Integer call() throws SQLException, IOException {
     Path topicDir =
         folder == null ? Path.of(environment.getRequiredProperty("twinbox.topic-dir")) : folder;
+    List<Path> topics = TopicCheck.topicsIn(topicDir);
+    if (topics.isEmpty()) {
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "There is no topic in %s. Pass a folder that has a topic.properties, handle.camel.yaml or query.sql, or one above it.%n",
+              topicDir);
+      return 1;
+    }
+    boolean passed = true;
+    for (Path topic : topics) {
+      passed &= check(topic);
+    }
+    return passed ? 0 : 1;
+  }
+
+  private boolean check(Path topicDir) throws SQLException, IOException {
     List<Finding> findings =
         TopicCheck.check(
             topicDir,
@@ -51,9 +68,8 @@ final class CheckCommand implements Callable<Integer> {
             warning -> spec.commandLine().getOut().println("warning: " + warning));
     if (findings.isEmpty()) {
       spec.commandLine().getOut().printf("%s: no mistakes found%n", topicDir);
-      return 0;
     }
     findings.forEach(spec.commandLine().getOut()::println);
-    return 1;
+    return findings.isEmpty();
   }
 }

@@ -43,6 +43,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final LockWaits lockWaits;
   private final Calls calls;
   private final RestoreCheck restoreCheck;
+  private final SessionReset sessionReset;
   private final String consumer;
 
   Inbox(
@@ -50,11 +51,13 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
       LockWaits lockWaits,
       Calls calls,
       RestoreCheck restoreCheck,
+      SessionReset sessionReset,
       @Value("${twinbox.consumer}") String consumer) {
     this.jdbc = jdbc;
     this.lockWaits = lockWaits;
     this.calls = calls;
     this.restoreCheck = restoreCheck;
+    this.sessionReset = sessionReset;
     this.consumer = consumer;
   }
 
@@ -89,6 +92,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.call.response != null) {
       exchange.setVariable(Calls.RESPONSE, delivery.call.response);
     }
+    TransactionSynchronizationManager.registerSynchronization(sessionReset);
     afterCommit(() -> restoreCheck.applied(key));
     return true;
   }

@@ -109,9 +109,10 @@ public class HandlerGuard implements RouteBuilderLifecycleStrategy, InterceptStr
     }
     if (kind == RouteFile.CALL) {
       warnings.addAll(SharedKeys.find(camel, routes));
-      RequestValues.escape(
-          camel,
-          routes.stream().flatMap(route -> withNested(route.getOutputs()).stream()).toList());
+      new RequestValues(
+              camel,
+              routes.stream().flatMap(route -> withNested(route.getOutputs()).stream()).toList())
+          .escape();
     }
     // An edited file replaces its routes only now that it is known to be good.
     kind.removeRoutes(camel);

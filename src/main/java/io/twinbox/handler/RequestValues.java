@@ -31,15 +31,23 @@ final class RequestValues {
   private static final Pattern FORM = Pattern.compile("[\\w.%\\[\\]-]+=");
   private static final Pattern JSON = Pattern.compile("[\\[{][\\s\\[{]*\"");
 
-  private RequestValues() {}
+  private final CamelContext camel;
+  private final List<ProcessorDefinition<?>> steps;
+  private final EncodedValues encoded;
 
-  static void escape(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+  RequestValues(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+    this.camel = camel;
+    this.steps = steps;
+    this.encoded = new EncodedValues(steps);
+  }
+
+  void escape() {
     List<SetHeaderDefinition> headers = steps.stream().flatMap(s -> headers(s).stream()).toList();
     for (SetHeaderDefinition header : headers) {
       switch (String.valueOf(header.getName()).toLowerCase(Locale.ROOT)) {
-        case "camelhttppath" -> escape(camel, header, RequestValues::inPath);
-        case "camelhttpuri" -> escape(camel, header, RequestValues::inUri);
-        case "camelhttpquery", "camelhttprawquery" -> escape(camel, header, RequestValues::inQuery);
+        case "camelhttppath" -> escape(header, RequestValues::inPath);
+        case "camelhttpuri" -> escape(header, RequestValues::inUri);
+        case "camelhttpquery", "camelhttprawquery" -> escape(header, RequestValues::inQuery);
         default -> {}
       }
     }
@@ -49,9 +57,9 @@ final class RequestValues {
       if (step instanceof SetBodyDefinition || step instanceof TransformDefinition) {
         ExpressionNode body = (ExpressionNode) step;
         if (sendsForms && FORM.matcher(text(body)).lookingAt()) {
-          escape(camel, body, RequestValues::inQuery);
+          escape(body, RequestValues::inQuery);
         } else if (JSON.matcher(text(body)).lookingAt()) {
-          escape(camel, body, RequestValues::inJson);
+          escape(body, RequestValues::inJson);
         }
       }
     }
@@ -72,8 +80,7 @@ final class RequestValues {
   }
 
   /** The expression stays as it is written, for Hawtio, and delegates to its template. */
-  private static void escape(
-      CamelContext camel, ExpressionNode step, Function<String, UnaryOperator<String>> escaper) {
+  private void escape(ExpressionNode step, Function<String, UnaryOperator<String>> escaper) {
     String text = text(step);
     String language = text.isEmpty() ? "" : step.getExpression().getLanguage();
     if (step.getExpression() instanceof TypedExpressionDefinition typed
@@ -83,9 +90,10 @@ final class RequestValues {
     }
     if (language.equals("header") || language.equals("variable")) {
       step.getExpression()
-          .setExpressionType(new Template(camel, "${%s.%s}".formatted(language, text), escaper));
+          .setExpressionType(
+              new Template(camel, "${%s.%s}".formatted(language, text), escaper, encoded));
     } else if (language.equals("simple") && StepCheck.constant(step.getExpression()) == null) {
-      step.getExpression().setExpressionType(new Template(camel, text, escaper));
+      step.getExpression().setExpressionType(new Template(camel, text, escaper, encoded));
     }
   }
 

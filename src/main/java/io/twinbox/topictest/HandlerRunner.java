@@ -14,6 +14,7 @@ import io.twinbox.handler.RouteLoader;
 import io.twinbox.pubsub.Messages;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +89,21 @@ final class HandlerRunner implements AutoCloseable {
       return call.run(message(event), key(event), response, requests);
     } catch (RuntimeException e) {
       throw new IllegalStateException(Causes.describe(e), e);
+    }
+  }
+
+  /**
+   * For a test that leaves out the request: returns its response if call.camel.yaml would make one,
+   * and otherwise what the handler gets in production.
+   */
+  String responseIfRequested(Map<String, Object> event, String response) {
+    List<TestedCall.Request> requests = new ArrayList<>();
+    try {
+      String own = call(event, Objects.toString(response, ""), requests);
+      return requests.isEmpty() ? own : response;
+    } catch (IllegalStateException e) {
+      // Its event need not have the fields of the request.
+      return response;
     }
   }
 

@@ -262,6 +262,8 @@ final class TestCase {
         if (!differences.isEmpty()) {
           return false;
         }
+      } else if (handler.makesCalls()) {
+        answer = handler.responseIfRequested(event, answer);
       }
       handler.apply(event, answer);
       inbox.add(key);

@@ -461,4 +461,39 @@ class RequestTest extends CallRouteFixture {
                 """))
         .isEmpty();
   }
+
+  @Test
+  void aRouteThatMakesNoRequestHasNoResponseUnlessItSetsOne() {
+    String skipped =
+        UNMARSHAL
+            + "- filter: {simple: \"${body[total]} == 0\", steps: [to: 'PROVIDER/charges']}\n";
+
+    assertThat(call(skipped, Map.of())).isNull();
+    assertThat(call(skipped + "- setBody: {constant: free}", Map.of())).isEqualTo("free");
+    assertThat(provider.requests()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          removeHeader: unused | ENCODED
+          setVariable: {name: name, simple: "ENCODED"} | ${variable.name}
+          setHeader: {name: name, simple: "ENCODED"} | ${headers[name]}
+          setProperty: {name: name, method: {beanType: java.net.URLEncoder, method: "encode(${body[name]})"}} | ${exchangeProperty.name}
+          """)
+  void aValueThatTheRouteHasEncodedIsNotEncodedAgain(String step, String value) {
+    payload = "{\"name\": \"Smith & Sons\"}";
+    String steps =
+        "- %s\n- setBody: {simple: \"encoded=%s&plain=${body[name]}\"}\n"
+            .formatted(step, value)
+            .replace("ENCODED", "${bean:type:java.net.URLEncoder?method=encode(${body[name]})}");
+
+    provider.answerWith(request -> new LocalProvider.Answer(200, ""));
+    call(UNMARSHAL + FORM + steps + CHARGE, Map.of());
+
+    assertThat(request().body()).isEqualTo("encoded=Smith+%26+Sons&plain=Smith%20%26%20Sons");
+  }
 }

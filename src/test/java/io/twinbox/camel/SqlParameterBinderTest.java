@@ -36,6 +36,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -78,6 +81,7 @@ class SqlParameterBinderTest {
         .execute(
             """
             SET TIME ZONE 'UTC';
+            CREATE EXTENSION citext;
             CREATE DOMAIN pieces AS int;
             CREATE DOMAIN day AS date;
             CREATE TYPE mood AS ENUM ('good');
@@ -198,6 +202,50 @@ class SqlParameterBinderTest {
   void parametersWithoutNamesFollowTheSameRule() {
     assertThat(send("handle", "SELECT # * #", List.of(2, "9.99"))).isEqualTo("19.98");
     assertThat(send("handle", "SELECT # * #", List.of(2))).contains("Expected: 2, was: 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "int, text, :#a, 01067, 01067",
+    "numeric, text, :#a, 01067, 01067",
+    "int, 'numeric(10, 2)', :#a * 19 / 100, 119, 22.61",
+    "date, timestamp, :#a, 2026-04-03T10:00:00, 2026-04-03 10:00:00",
+    "uuid, text, :#a, A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11, A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11"
+  })
+  void aValueArrivesWholeRightAfterItsColumnHasChanged(
+      String before, String after, String expression, String value, String stored) {
+    JdbcTemplate jdbc = new JdbcTemplate(database);
+    String table = "\"%s to %s\"".formatted(before, after);
+    jdbc.execute("CREATE TABLE %s (c %s)".formatted(table, before));
+    String insert =
+        "INSERT INTO %s VALUES (%s) RETURNING CAST(c AS text)".formatted(table, expression);
+    // Often enough for the driver to prepare it.
+    for (int i = 0; i < 6; i++) {
+      assertThat(send("handle", insert, Map.of("a", value))).doesNotStartWith("!");
+    }
+
+    jdbc.execute("ALTER TABLE %s ALTER c TYPE %s".formatted(table, after));
+
+    assertThat(send("handle", insert, Map.of("a", value))).isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "email = %s",
+        "%s = email",
+        "email IN (%s, 'x')",
+        "email LIKE %s",
+        "email = coalesce(%s, email)",
+        "NOT email <> %s",
+        "strpos(email, %s) = 1"
+      })
+  void aStringIsComparedAsItsLiteralIs(String condition) {
+    String query = "SELECT %s FROM CAST('Mia@example.com' AS citext) AS email".formatted(condition);
+
+    assertThat(send("handle", query.formatted(":#a"), Map.of("a", "mia@EXAMPLE.com")))
+        .isEqualTo(send("handle", query.formatted("'mia@EXAMPLE.com'"), Map.of()))
+        .isEqualTo("true");
   }
 
   /** Each question takes a savepoint, and the driver numbers those. */

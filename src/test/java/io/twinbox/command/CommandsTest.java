@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.util.StringUtils;
@@ -325,6 +327,20 @@ class CommandsTest extends CommandTestBase {
     topicFile("post.sql", "INSERT INTO effect (whot) VALUES ('x')");
     assertThat(run("check", "--database")).isEqualTo(1);
     assertThat(out.toString()).contains("column \"whot\" of relation \"effect\" does not exist");
+  }
+
+  @Test
+  void checkCoversTheTopicsBelowAFolderAndFailsIfThereAreNone(@TempDir Path project)
+      throws IOException {
+    assertThat(run("check", project.toString())).isEqualTo(1);
+    assertThat(out.toString()).contains("There is no topic in");
+
+    Path orders = Files.createDirectories(project.resolve("topics/orders"));
+    Files.writeString(orders.resolve("topic.properties"), "topic.name=orders");
+    assertThat(run("check", project.toString())).isZero();
+    Files.copy(topicDir.resolve("handle.camel.yaml"), orders.resolve("handler.camel.yaml"));
+    assertThat(run("check", project.toString())).isEqualTo(1);
+    assertThat(out.toString()).contains("handler.camel.yaml:1: ", "Name it handle.camel.yaml");
   }
 
   @Test

@@ -379,6 +379,34 @@ class TestCommandTest {
   }
 
   @Test
+  void anEventWithoutARequestHasNoResponseAsInProduction() throws IOException {
+    file(
+        "call.camel.yaml",
+        """
+        - from:
+            uri: direct:call
+            steps:
+              - filter: {simple: "${header.type} == 'paid'", steps: [to: 'https://shop.example/orders']}
+        """);
+    file(
+        "reserve.sql",
+        "INSERT INTO stock VALUES (:#item, CAST(:#${variable.response} AS numeric))");
+
+    assertThat(
+            test(
+                """
+                - name: only one is paid
+                  response: 7
+                  events:
+                    - {payload: {item: chair}, attributes: {type: paid}}
+                    - {payload: {item: table}, attributes: {type: free}}
+                  expect:
+                    stock: [{item: chair, reserved: 7}, {item: table, reserved: null}]
+                """))
+        .startsWith("ok      only one is paid");
+  }
+
+  @Test
   void eventsHaveTheKeyThatTheSettingNames() throws IOException {
     file("topic.properties", "twinbox.consume.key=message-id, payload.item");
     file(

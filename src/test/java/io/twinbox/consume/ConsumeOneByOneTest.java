@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 class ConsumeOneByOneTest extends ConsumeSpec {
 
@@ -45,6 +47,40 @@ class ConsumeOneByOneTest extends ConsumeSpec {
     // Two transactions can begin in the same microsecond.
     assertThat(count("reading")).isGreaterThan(197);
     assertThat(calls("runs")).as("runs of the handler, which Hawtio counts").isEqualTo(200);
+  }
+
+  @Test
+  void nothingThatAHandlerSetsForItsSessionReachesTheNextEvent() {
+    jdbc.execute(
+        """
+        CREATE TABLE seen (session text);
+        CREATE FUNCTION switch() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN
+          INSERT INTO public.seen
+          VALUES (concat_ws(' | ', current_user, current_setting('search_path'), current_setting('TimeZone'), to_regclass('staged'),
+                            nullif(current_setting('app.tenant', true), ''), current_setting('application_name')));
+          CREATE TEMPORARY TABLE staged ();
+          SET search_path = tenant, public;
+          SET TimeZone = 'Asia/Tokyo';
+          SET app.tenant = 'other';
+          SET ROLE pg_monitor;
+          RETURN NULL;
+        END $$;
+        CREATE CONSTRAINT TRIGGER switch AFTER INSERT ON effect
+          DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.what LIKE 'tenant%') EXECUTE FUNCTION switch();
+        """);
+    publish(IntStream.range(0, 50).mapToObj(i -> message("tenant", key("id-" + i), "")).toList());
+
+    eventually().until(() -> count("effect") + count("inbox_message") >= 50 && backlog() == 0);
+    assertThat(count("effect")).isEqualTo(50);
+    assertThat(jdbc.queryForList("SELECT DISTINCT session FROM seen", String.class))
+        .singleElement()
+        .asString()
+        .endsWith("| twinbox");
+    for (ConfigurableApplicationContext pod : running()) {
+      assertThat(pod.getBean(JdbcTemplate.class).queryForObject("SHOW lock_timeout", String.class))
+          .isEqualTo("1s");
+    }
   }
 
   @Test

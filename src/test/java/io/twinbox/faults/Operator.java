@@ -1,11 +1,12 @@
 package io.twinbox.faults;
 
+import io.twinbox.errors.SqlState;
 import io.twinbox.faults.Provider.Charge;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Repairs stored messages as the docs say, whatever the pods are doing with them. */
@@ -57,8 +58,11 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
           "SELECT %s = 1 FROM set_config('lock_timeout', '300ms', true)".formatted(function),
           Boolean.class,
           arguments);
-    } catch (PessimisticLockingFailureException e) {
-      return false;
+    } catch (DataAccessException e) {
+      if (SqlState.isTransient(e)) {
+        return false;
+      }
+      throw e;
     }
   }
 }

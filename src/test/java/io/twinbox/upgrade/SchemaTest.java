@@ -80,4 +80,40 @@ class SchemaTest extends TwinboxTest {
 
     eventually().untilAsserted(() -> assertThat(effects()).containsExactly("x"));
   }
+
+  @Test
+  void theJobRepairsADatabaseWhoseRightsAreLostAndWhoseSchemaIsRenamed() {
+    jdbc.execute(
+        "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO PUBLIC; ALTER SCHEMA public RENAME TO moved");
+    databaseUrl += "?currentSchema=moved";
+    jdbc = new JdbcTemplate(dataSource(databaseUrl));
+
+    start("", "twinbox.migrations=only");
+
+    put("x");
+    assertThat(
+            count(
+                "pg_proc WHERE prosecdef AND has_function_privilege('pg_monitor', oid, 'EXECUTE') AND proname <> 'outbox_put_accept_maps'"))
+        .as("functions that anybody may call with the owner's rights")
+        .isZero();
+    assertThat(
+            jdbc.queryForList(
+                "SELECT proname FROM pg_proc WHERE CAST(proconfig AS text) ~ 'search_path' AND CAST(proconfig AS text) !~ 'moved'"))
+        .isEmpty();
+  }
+
+  @Test
+  void aBulkLoadQueuesTheEventsThatItEmitsButNotTheRowsThatItCopies() {
+    jdbc.execute(
+        """
+        SET session_replication_role = replica;
+        INSERT INTO pubsub_outbox (topic_name, payload) VALUES ('copied', '');
+        SELECT outbox_put('emitted', 'x');
+        RESET session_replication_role;
+        SELECT outbox_put('afterwards', 'x')
+        """);
+
+    assertThat(jdbc.queryForList("SELECT topic_name FROM pubsub_outbox_queue", String.class))
+        .containsExactlyInAnyOrder("emitted", "afterwards");
+  }
 }
