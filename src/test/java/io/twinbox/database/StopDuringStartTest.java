@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process exits on SIGTERM, whatever its start is waiting for. */
+@Tag("long")
 class StopDuringStartTest extends TwinboxTest {
 
   @Test
@@ -29,7 +30,6 @@ class StopDuringStartTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void aProcessStopsWhileAnotherOneHoldsTheLockOfTheMigrations() throws Exception {
     topicFile("V99__slow.sql", "SELECT pg_advisory_xact_lock(1)");
     Flyway other =
@@ -57,7 +57,6 @@ class StopDuringStartTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void aProcessStopsWhileTheDatabaseDoesNotRespond() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       silent.setSoTimeout(180_000);

@@ -212,7 +212,8 @@ abstract class Faults extends TwinboxTest {
         NOTHING,
         () -> {
           pubSub.expireLeases();
-          if (!pods.get(pod).isAlive()) {
+          // A short run would end before it has started.
+          if (!pods.get(pod).isAlive() && pods.size() > 1) {
             pods.set(pod, process());
           }
         });

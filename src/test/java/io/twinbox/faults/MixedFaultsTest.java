@@ -36,6 +36,9 @@ class MixedFaultsTest extends Faults {
     begin(0, 1);
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     Collections.shuffle(kinds, random);
+    // The only process has to be frozen before it is killed.
+    kinds.remove(Kind.KILL);
+    kinds.add(Math.max(kinds.indexOf(Kind.FREEZE) + 1, kinds.size() - 3), Kind.KILL);
     judge(0, () -> endure(kinds, 500));
   }
 

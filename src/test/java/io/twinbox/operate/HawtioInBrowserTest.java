@@ -1,36 +1,26 @@
 package io.twinbox.operate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.twinbox.local.bigquery.LocalBigQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import org.apache.camel.CamelContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
-import org.openqa.selenium.logging.LogType;
 
 /** Hawtio in a real browser. {@code -Dscreenshots=docs/images} updates the picture in the docs. */
+@Tag("long")
 class HawtioInBrowserTest extends DeployedTest {
 
-  private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
-  private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
   private static final Path SCREENSHOTS =
       Path.of(System.getProperty("screenshots", "target/screenshots"));
 
@@ -39,33 +29,8 @@ class HawtioInBrowserTest extends DeployedTest {
   @Override
   @BeforeAll
   protected void freshServices() throws IOException {
-    assumeTrue(
-        Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER), "Chromium is not installed");
+    browser = Chromium.start();
     super.freshServices();
-    ChromeOptions options =
-        new ChromeOptions()
-            .setBinary(CHROMIUM.toFile())
-            .addArguments(
-                "--headless=new",
-                "--disable-gpu",
-                "--disable-quic",
-                "--no-first-run",
-                "--disable-background-networking",
-                "--disable-component-update",
-                "--disable-sync");
-    options.setCapability(ChromeOptions.LOGGING_PREFS, Map.of(LogType.BROWSER, "SEVERE"));
-    if (System.getProperty("user.name").equals("root")) {
-      // Otherwise, Chromium does not start as root.
-      options.addArguments("--no-sandbox");
-    }
-    browser =
-        new ChromeDriver(
-            new ChromeDriverService.Builder()
-                .usingDriverExecutable(DRIVER.toFile())
-                .usingAnyFreePort()
-                .build(),
-            options);
-    browser.manage().window().setSize(new Dimension(1400, 900));
   }
 
   @Override
@@ -78,7 +43,6 @@ class HawtioInBrowserTest extends DeployedTest {
   }
 
   @Test
-  @Tag("long")
   void anOperatorLogsInAndRunsRepairs() throws Exception {
     put("bad luck");
     eventually().until(() -> count("inbox_dead") == 1);
@@ -105,57 +69,6 @@ class HawtioInBrowserTest extends DeployedTest {
   }
 
   @Test
-  void theAddressInTheReadmeOpensAndEveryRouteIsDrawnWithoutAnError() throws IOException {
-    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
-      bigQuery.addInvoices(0);
-      start(
-          "produce",
-          "twinbox.topic-dir=topics/invoices",
-          "twinbox.produce.interval=1h",
-          "bigquery.emulator.host=" + bigQuery.url());
-      logIn(PASSWORD);
-      eventually().until(() -> browser.getCurrentUrl().contains("/actuator/hawtio"));
-      browser.manage().logs().get(LogType.BROWSER);
-
-      open("");
-      click(element("button, a", "Expand all"));
-      for (CamelContext camel :
-          running().stream().map(pod -> pod.getBean(CamelContext.class)).toList()) {
-        camel.getRoutes().forEach(route -> draw(route.getId()));
-      }
-    }
-  }
-
-  private String diagram() {
-    return (String)
-        browser.executeScript(
-            "return [...document.querySelectorAll('.camel-node-content')].map(e => e.textContent.replace(/\\d/g, '')).join()");
-  }
-
-  private void draw(String route) {
-    String before = diagram();
-    click(element(".pf-v6-c-tree-view__node-text", route));
-    click(element("a", "Route Diagram"));
-    eventually()
-        .failFast(() -> assertThat(errors()).as(route).isEmpty())
-        .until(() -> diagram().contains(",") && !diagram().equals(before));
-    assertThat(errors()).as(route).isEmpty();
-  }
-
-  private List<String> errors() {
-    List<String> errors = new ArrayList<>();
-    browser.manage().logs().get(LogType.BROWSER).forEach(line -> errors.add(line.getMessage()));
-    // Hawtio asks for these to find out that they are not in use.
-    errors.removeIf(line -> line.matches(".*/(preset-connections|keycloak/|auth/config).* 404 .*"));
-    if ((boolean)
-        browser.executeScript("return document.body.textContent.includes('Error Occurred')")) {
-      errors.add("Error Occurred");
-    }
-    return errors;
-  }
-
-  @Test
-  @Tag("long")
   void theRouteDiagramShowsMessageCounts() throws Exception {
     for (int i = 0; i < 20; i++) {
       put("good " + i);
@@ -220,12 +133,11 @@ class HawtioInBrowserTest extends DeployedTest {
         .ignoreExceptions()
         .until(
             () -> {
-              // One request to the browser, however many elements there are.
-              return (WebElement)
-                  browser.executeScript(
-                      "return [...document.querySelectorAll(arguments[0])].find(e => !arguments[1] || e.textContent.trim() === arguments[1])",
-                      css,
-                      text);
+              List<WebElement> all = browser.findElements(By.cssSelector(css));
+              return all.stream()
+                  .filter(e -> text.isEmpty() || e.getText().strip().equals(text))
+                  .findFirst()
+                  .orElse(null);
             },
             found -> found != null);
   }

@@ -1,0 +1,44 @@
+package io.twinbox.operate;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.util.Map;
+import org.openqa.selenium.Dimension;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.logging.LogType;
+
+/** Starts a browser, or skips the test if there is none. */
+final class Chromium {
+
+  private static final File PROGRAM = new File("/usr/bin/chromium");
+  private static final File DRIVER = new File("/usr/bin/chromedriver");
+
+  private Chromium() {}
+
+  static ChromeDriver start() {
+    assumeTrue(PROGRAM.canExecute() && DRIVER.canExecute(), "Chromium is not installed");
+    ChromeOptions options =
+        new ChromeOptions()
+            .setBinary(PROGRAM)
+            .addArguments("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run")
+            .addArguments(
+                "--disable-background-networking", "--disable-component-update", "--disable-sync");
+    options.setCapability(ChromeOptions.LOGGING_PREFS, Map.of(LogType.BROWSER, "SEVERE"));
+    if (System.getProperty("user.name").equals("root")) {
+      // Otherwise, Chromium does not start as root.
+      options.addArguments("--no-sandbox");
+    }
+    ChromeDriver browser =
+        new ChromeDriver(
+            new ChromeDriverService.Builder()
+                .usingDriverExecutable(DRIVER)
+                .usingAnyFreePort()
+                .build(),
+            options);
+    browser.manage().window().setSize(new Dimension(1400, 900));
+    return browser;
+  }
+}
