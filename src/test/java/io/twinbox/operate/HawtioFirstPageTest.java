@@ -3,55 +3,67 @@ package io.twinbox.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import org.apache.camel.model.ModelCamelContext;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
-import org.springframework.context.ConfigurableApplicationContext;
 
 class HawtioFirstPageTest extends TwinboxTest {
 
   /** Hawtio asks for these to find out that they are not in use. */
   private static final String PROBE = ".*/(preset-connections|keycloak/|auth/config).* 404 .*";
 
+  private static final Pattern FIRST_STEP = Pattern.compile("from:\\s+id: (\\S+)");
+
+  /** In a process of its own, because Hawtio would also find the routes of other tests. */
   @Test
-  void theAddressInTheReadmeDrawsEveryRouteWithoutAnError() {
+  void theAddressInTheReadmeDrawsEveryRouteWithoutAnError() throws IOException {
+    List<String> firstSteps = firstStepsOfAllRoutes();
     ChromeDriver browser = Chromium.start();
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
       bigQuery.addInvoices(0);
       createTopicAndSubscription();
-      ConfigurableApplicationContext twinbox =
-          start(
-              "produce,dispatch,consume,maintain",
-              "twinbox.topic-dir=topics/invoices",
-              "twinbox.produce.interval=1h",
-              "bigquery.emulator.host=" + bigQuery.url(),
-              "server.port=0",
-              "server.address=127.0.0.1",
-              "twinbox.operate.login-required=false",
-              "spring.jmx.enabled=true");
-      String[] firstSteps =
-          twinbox.getBean(ModelCamelContext.class).getRouteDefinitions().stream()
-              .map(route -> "(ID: %s)".formatted(route.getInput().getId()))
-              .toArray(String[]::new);
+      try (TwinboxProcess twinbox =
+          configure(TwinboxProcess.classes("hawtio"), "produce,dispatch,consume,maintain")
+              .with("TWINBOX_TOPIC_DIR", "topics/invoices", "TWINBOX_PRODUCE_INTERVAL", "1h")
+              .with("BIGQUERY_EMULATOR_HOST", bigQuery.url())
+              .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
+              .start()) {
+        browser.get("http://127.0.0.1:%d/actuator/hawtio".formatted(twinbox.ready().port()));
 
-      browser.get(
-          twinbox
-              .getEnvironment()
-              .resolvePlaceholders("http://127.0.0.1:${local.server.port}/actuator/hawtio"));
-
-      eventually()
-          .pollInterval(Duration.ofMillis(500))
-          .failFast(() -> assertThat(errors(browser)).isEmpty())
-          .untilAsserted(() -> assertThat(text(browser)).contains(firstSteps));
-      assertThat(errors(browser)).isEmpty();
+        eventually()
+            .pollInterval(Duration.ofMillis(500))
+            .failFast(() -> assertThat(errors(browser)).isEmpty())
+            .untilAsserted(() -> assertThat(text(browser)).contains(firstSteps));
+        assertThat(errors(browser)).isEmpty();
+      }
     } finally {
       browser.quit();
     }
+  }
+
+  private static List<String> firstStepsOfAllRoutes() throws IOException {
+    List<String> steps = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/resources/routes"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        FIRST_STEP
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
+      }
+    }
+    assertThat(steps).contains("(ID: dead-letter-call)");
+    return steps;
   }
 
   private static String text(ChromeDriver browser) {

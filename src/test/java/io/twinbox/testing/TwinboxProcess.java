@@ -165,6 +165,10 @@ public final class TwinboxProcess implements AutoCloseable {
     return process.isAlive();
   }
 
+  public int port() {
+    return port;
+  }
+
   public long pid() {
     return process.pid();
   }
