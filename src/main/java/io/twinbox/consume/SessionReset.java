@@ -21,8 +21,8 @@ class SessionReset implements AfterCommit {
       JdbcClient jdbc, @Value("${spring.datasource.hikari.connection-init-sql}") String init) {
     String reset =
         jdbc.sql(SqlResources.read("sql/consume/reset-session.sql")).query(String.class).single();
-    // Unlike the default, a user's own statement may set what pg_settings does not list.
-    sql = init.contains("set_config('lock_timeout', CAST(1000") ? reset : reset + ";" + init;
+    // The pool's statement may set what pg_settings does not list, such as app.tenant.
+    sql = reset + ";" + init;
   }
 
   @Override
