@@ -1,4 +1,4 @@
--- Lists the consumer's messages whose handler has failed, and that will be tried again, newest first.
+-- Lists the consumer's messages whose handler or call has failed, and that will be tried again, newest first. An attempt that is running is included in the count.
 -- @error_like=  Only messages whose last error contains this text
 -- @limit=100    At most this many
 SELECT consumer, key, f.attempts, f.last_error, f.last_failed_at, m.id, m.call_state, m.next_attempt_at

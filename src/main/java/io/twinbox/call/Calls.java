@@ -96,7 +96,7 @@ public class Calls {
       pace.passTurn(event.stored);
       throw new RetryException(
           Retry.NEVER,
-          "The call with key %s may have taken effect at %s, and %s. %s"
+          "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s"
               .formatted(
                   known.key(),
                   known.firstMade(),
@@ -129,7 +129,7 @@ public class Calls {
       throw e.isFinal()
           ? new RetryException(
               Retry.NEVER,
-              "%s. It would repeat this error for the key %s, but may still complete the call. Ask the service what became of it, then run call-answer or call-never-made"
+              "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. Ask the service what became of it, then run call-answer or call-never-made"
                   .formatted(e.getMessage(), known.key()))
           : new RetryException(retry, Pace.retryAfter(e), e.getMessage());
     }

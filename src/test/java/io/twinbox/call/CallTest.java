@@ -339,7 +339,8 @@ class CallTest extends TwinboxTest {
   @Test
   void aCallWhoseKeyMayBeForgottenIsLeftToAnOperatorWhoKnowsItsAnswer() {
     callWithUnknownOutcome("24 hours");
-    assertThat(reasonOfDeadLetter()).contains("The call with key INV-1 may have taken effect at ");
+    assertThat(reasonOfDeadLetter())
+        .containsSubsequence("The call with key INV-1 ", "may have taken effect at ");
     assertThat(
             jdbc.queryForObject(
                 "SELECT call_repeat(array_agg(id), false, 'x') FROM inbox_dead", Long.class))
@@ -357,7 +358,7 @@ class CallTest extends TwinboxTest {
     publish(payload, Map.of("outbox_id", "old", "outbox_created_at", "2020-01-01T00:00:00Z"));
     publish(payload, Map.of("outbox_id", "recent", "outbox_created_at", now));
 
-    assertThat(reasonOfDeadLetter()).contains("key old may have taken effect at 20");
+    assertThat(reasonOfDeadLetter()).containsSubsequence("key old ", "may have taken effect at 20");
     eventually().until(() -> count("charge") == 1);
     assertThat(provider.requests()).extracting(Request::key).containsExactly("recent");
   }

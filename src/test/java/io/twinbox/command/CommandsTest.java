@@ -177,6 +177,8 @@ class CommandsTest extends CommandTestBase {
           {"inbox-replay --error-like=x", "0", none},
           {"inbox-assign-key --key=applied", "0", "if its event is applied, inbox-discard."},
           {"inbox-discard --ids=1,9", "1", "Skipped 9: not stored. It has been applied, or"},
+          {"inbox-discard --ids=1,2", "2", "The call may have taken effect for 1 message. A disc"},
+          {"inbox-discard --ids=3", "1", "The call took effect for 1 message. A discarded"},
           {"outbox-replay", "0", none},
           {
             "outbox-replay --ids=" + waits,

@@ -48,7 +48,7 @@ class ReconcileCommandTest extends TwinboxTest {
                  1  in flight
                     Published, waiting for the consumer. Those that do not arrive within 15 minutes count as lost.
                  1  failing
-                    The handler failed. They will be tried again.
+                    Their handler or call failed. They will be tried again.
                  1  missing
                     In BigQuery, but not in the outbox.
                     e2

@@ -1,0 +1,10 @@
+-- Returns a warning about the messages that this transaction has discarded although their call took effect, or may have.
+SELECT format('The call %s for %s. A discarded message can never be applied. Undo its call at the service, or run call-answer instead of discarding it. Ids: %s',
+              CASE call_state WHEN 'carried out' THEN 'took effect' ELSE 'may have taken effect' END,
+              count(*) || CASE count(*) WHEN 1 THEN ' message' ELSE ' messages' END,
+              array_to_string((array_agg(id ORDER BY id))[1 : 10], ', ') || CASE WHEN count(*) > 10 THEN ' and more.' ELSE '.' END)
+FROM inbox_message
+WHERE discarded_at = now()
+  AND call_state IN ('carried out', 'unknown')
+GROUP BY call_state
+ORDER BY call_state
