@@ -115,5 +115,10 @@ class SchemaTest extends TwinboxTest {
 
     assertThat(jdbc.queryForList("SELECT topic_name FROM pubsub_outbox_queue", String.class))
         .containsExactlyInAnyOrder("emitted", "afterwards");
+
+    // The step in upgrade.md for events that 0.4.0 did not queue.
+    jdbc.execute(
+        "SELECT outbox_republish(array_agg(id), 'never queued') FROM pubsub_outbox_status WHERE state IS NULL");
+    assertThat(count("pubsub_outbox_queue")).isEqualTo(3);
   }
 }
