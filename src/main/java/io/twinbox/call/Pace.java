@@ -3,6 +3,7 @@ package io.twinbox.call;
 import com.google.common.cache.CacheBuilder;
 import io.twinbox.call.Calls.Event;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

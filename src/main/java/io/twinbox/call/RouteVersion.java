@@ -2,6 +2,7 @@ package io.twinbox.call;
 
 import com.google.common.hash.Hashing;
 import io.twinbox.files.TopicFile;
+import io.twinbox.request.Keys;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -36,7 +36,7 @@ public final class StrictDecoding extends DelegateAsyncProcessor {
     return super.process(exchange, callback);
   }
 
-  static String decode(byte[] bytes, Charset charset, String what) {
+  public static String decode(byte[] bytes, Charset charset, String what) {
     try {
       return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {

@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.JdbcValues;
-import io.twinbox.camel.SqlParameterBinder;
 import io.twinbox.camel.StrictMode;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
+import io.twinbox.parameters.JdbcValues;
+import io.twinbox.parameters.SqlParameterBinder;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;

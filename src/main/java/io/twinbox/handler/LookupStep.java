@@ -2,7 +2,7 @@ package io.twinbox.handler;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.camel.SqlParameterBinder;
+import io.twinbox.parameters.SqlParameterBinder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -3,7 +3,6 @@ package io.twinbox.topictest;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.call.Calls;
-import io.twinbox.call.TestedCall;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicCamel;

@@ -1,11 +1,11 @@
 package io.twinbox.topictest;
 
 import com.google.common.collect.Maps;
-import io.twinbox.call.TestedCall.Request;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.topictest.TestedCall.Request;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.call.Calls.Event;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

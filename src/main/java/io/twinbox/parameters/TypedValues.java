@@ -1,11 +1,12 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import static java.util.Collections.singleton;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.twinbox.camel.Operand.Use;
+import io.twinbox.camel.StrictDecoding;
+import io.twinbox.parameters.Operand.Use;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

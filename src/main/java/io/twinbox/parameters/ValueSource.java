@@ -1,4 +1,4 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import java.util.ArrayList;
 import java.util.List;

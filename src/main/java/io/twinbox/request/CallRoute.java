@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.config.ConditionalOnRouteSet;
@@ -15,14 +15,14 @@ import org.springframework.stereotype.Component;
 /** Runs the topic's {@code call.camel.yaml}. */
 @Component
 @ConditionalOnRouteSet("consume")
-class CallRoute {
+public class CallRoute {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final CamelContext camel;
   private final ProducerTemplate routes;
 
-  CallRoute(CamelContext camel, ProducerTemplate routes) {
+  public CallRoute(CamelContext camel, ProducerTemplate routes) {
     this.camel = camel;
     this.routes = routes;
   }
@@ -32,7 +32,7 @@ class CallRoute {
    *
    * @param fill copies the message into that of the route
    */
-  String run(Consumer<Message> fill, Call call) {
+  public String run(Consumer<Message> fill, Call call) {
     Exchange exchange = new DefaultExchange(camel);
     fill.accept(exchange.getMessage());
     call.begin(exchange);

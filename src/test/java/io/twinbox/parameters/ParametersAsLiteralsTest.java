@@ -1,4 +1,4 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Scope;
 /** Camel's HTTP client, as a payment needs it. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnRouteSet("consume")
-class HttpSteps {
+public class HttpSteps {
 
   private static final Pattern NAMES_CONFLICT =
       Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
@@ -39,7 +39,7 @@ class HttpSteps {
    */
   @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
   @Bean({"http-component", "https-component"})
-  static HttpComponent http() {
+  public static HttpComponent http() {
     HttpComponent http = new WatchedClient();
     http.setConnectTimeout(5_000);
     http.setResponseTimeout(20_000);
@@ -56,7 +56,7 @@ class HttpSteps {
 
   /** Shows a call its requests, and the steps that decide what they send. */
   @Bean
-  static InterceptStrategy callRequests() {
+  public static InterceptStrategy callRequests() {
     return (camel, step, target, next) -> {
       Watcher watcher = watcher(camel, step);
       return watcher == null ? target : new WatchedStep(target, watcher);

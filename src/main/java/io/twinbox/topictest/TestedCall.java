@@ -1,10 +1,15 @@
-package io.twinbox.call;
+package io.twinbox.topictest;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.LookupStep;
 import io.twinbox.pubsub.Messages;
+import io.twinbox.request.Bodies;
+import io.twinbox.request.Call;
+import io.twinbox.request.CallRoute;
+import io.twinbox.request.HttpSteps;
+import io.twinbox.request.Transfer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,13 +34,13 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.net.WWWFormCodec;
 
 /** Runs a topic's {@code call.camel.yaml} in a test, which plays the service. */
-public final class TestedCall {
+final class TestedCall {
 
   /** What the service got. */
-  public record Request(ClassicHttpRequest head, String body) {
+  record Request(ClassicHttpRequest head, String body) {
 
     /** Returns the request as a topic's test writes it, with these headers and form fields. */
-    public Map<String, Object> parts(Set<String> headers, Set<String> fields) {
+    Map<String, Object> parts(Set<String> headers, Set<String> fields) {
       Map<String, String> values = new HashMap<>();
       for (String name : headers) {
         Header header = head.getFirstHeader(name);
@@ -61,7 +66,7 @@ public final class TestedCall {
     }
 
     /** Returns a test's form with its nested fields named as they are sent. */
-    public static Map<String, String> fields(Map<String, Object> form) {
+    static Map<String, String> fields(Map<String, Object> form) {
       return Bodies.fields(form);
     }
   }
@@ -79,7 +84,7 @@ public final class TestedCall {
    * @param isKnown whether a setting is in the topic's folder. Others may be secrets, so that their
    *     names are sent instead
    */
-  public TestedCall(CamelContext camel, Path file, Predicate<String> isKnown) {
+  TestedCall(CamelContext camel, Path file, Predicate<String> isKnown) {
     this.camel = camel;
     HttpComponent http = HttpSteps.http();
     http.setHttpClientConfigurer(
@@ -112,7 +117,7 @@ public final class TestedCall {
    * @param answer the service's response to each request
    * @param received gets the requests
    */
-  public String run(
+  String run(
       PubsubMessage message,
       String key,
       String answer,

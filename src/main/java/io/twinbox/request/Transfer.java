@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -27,9 +27,9 @@ import org.apache.hc.core5.util.Timeout;
  * A request and its response as the HTTP client sees them. The route's message cannot tell: a step
  * may accept any status, or put the response elsewhere.
  */
-final class Transfer {
+public final class Transfer {
 
-  static final String NAME = "transfer";
+  public static final String NAME = "transfer";
 
   /** The transfer of this thread's step. Camel gives the HTTP client no exchange. */
   static final ThreadLocal<Transfer> CURRENT = new ThreadLocal<>();

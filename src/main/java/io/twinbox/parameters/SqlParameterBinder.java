@@ -1,9 +1,9 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
-import io.twinbox.camel.SqlParameters.Placeholder;
+import io.twinbox.parameters.SqlParameters.Placeholder;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import com.google.common.base.Throwables;
 import io.twinbox.errors.Causes;

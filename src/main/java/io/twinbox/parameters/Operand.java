@@ -1,6 +1,6 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
-import io.twinbox.camel.SqlParameters.Placeholder;
+import io.twinbox.parameters.SqlParameters.Placeholder;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;

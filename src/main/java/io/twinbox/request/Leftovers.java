@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import java.util.List;
 import java.util.Map;

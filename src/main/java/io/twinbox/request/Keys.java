@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,9 +16,9 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 
 /** The idempotency keys in a request, whatever the service calls them. */
-final class Keys {
+public final class Keys {
 
-  static final String HEADER = "Idempotency-Key";
+  public static final String HEADER = "Idempotency-Key";
 
   private static final String NAMES = "(?i)(?:idempoten[\\w-]*|request[-_]?id)";
   private static final Pattern NAME = Pattern.compile(NAMES);

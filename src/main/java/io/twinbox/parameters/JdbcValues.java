@@ -1,4 +1,4 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

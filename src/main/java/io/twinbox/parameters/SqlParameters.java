@@ -1,4 +1,4 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
 import io.twinbox.files.SqlText;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
-package io.twinbox.camel;
+package io.twinbox.parameters;
 
-import io.twinbox.camel.Operand.Use;
-import io.twinbox.camel.SqlParameters.Placeholder;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
+import io.twinbox.parameters.Operand.Use;
+import io.twinbox.parameters.SqlParameters.Placeholder;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;

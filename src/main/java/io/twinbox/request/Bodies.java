@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** Encodes a request's body that is a map or a list. */
-final class Bodies {
+public final class Bodies {
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
@@ -24,7 +24,7 @@ final class Bodies {
 
   private Bodies() {}
 
-  static boolean isForm(String contentType) {
+  public static boolean isForm(String contentType) {
     return contentType != null
         && contentType.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded");
   }
@@ -49,7 +49,7 @@ final class Bodies {
   }
 
   /** Returns the fields of a form, with nested ones named {@code a[b][0]}. */
-  static Map<String, String> fields(Object body) {
+  public static Map<String, String> fields(Object body) {
     if (!(body instanceof Map)) {
       throw new IllegalArgumentException("A form needs a map as the body");
     }

@@ -1,11 +1,11 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.twinbox.call.Leftovers.Leftover;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.HandlerGuard;
 import io.twinbox.handler.LookupStep;
+import io.twinbox.request.Leftovers.Leftover;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** One run of {@code call.camel.yaml}, of which it knows what its HTTP requests have done. */
-final class Call {
+public final class Call {
 
   private static final String PROPERTY = "call";
 
@@ -57,7 +57,7 @@ final class Call {
   /**
    * @param maybeBusy whether the service may still be at an earlier request with this key
    */
-  Call(String key, boolean maybeBusy, LookupStep.Tables tables) {
+  public Call(String key, boolean maybeBusy, LookupStep.Tables tables) {
     this.tables = tables;
     this.key = key;
     this.maybeBusy = maybeBusy;
@@ -92,7 +92,7 @@ final class Call {
   }
 
   /** Returns why a statement has failed, or null. */
-  RuntimeException failedLookup() {
+  public RuntimeException failedLookup() {
     return failedLookup;
   }
 
@@ -116,11 +116,11 @@ final class Call {
     Leftovers.of(exchange).keepBody(exchange);
   }
 
-  String key() {
+  public String key() {
     return key;
   }
 
-  boolean hasRequested() {
+  public boolean hasRequested() {
     return hasRequested;
   }
 

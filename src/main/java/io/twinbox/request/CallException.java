@@ -1,4 +1,4 @@
-package io.twinbox.call;
+package io.twinbox.request;
 
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ public final class CallException extends RuntimeException {
   private final Duration retryAfter;
   private final boolean isFinal;
 
-  CallException(
+  public CallException(
       boolean outage,
       boolean effective,
       String message,
@@ -32,22 +32,22 @@ public final class CallException extends RuntimeException {
   }
 
   /** Whether the service may have done what it was asked to. */
-  boolean isEffective() {
+  public boolean isEffective() {
     return effective;
   }
 
   /** The HTTP status that failed the call, or 0 if there was no response. */
-  int status() {
+  public int status() {
     return status;
   }
 
   /** Whether the service has failed, and says that repeating the request will not help. */
-  boolean isFinal() {
+  public boolean isFinal() {
     return isFinal;
   }
 
   /** How long the service asked to wait, or zero. */
-  Duration retryAfter() {
+  public Duration retryAfter() {
     return retryAfter;
   }
 }
