@@ -18,12 +18,12 @@
                   description: If the topic has a call.camel.yaml
                   expression:
                     ref:
-                      expression: callStep
+                      expression: callBeforeTransaction
                   steps:
                     - process:
                         id: attempt-answer
                         description: Calls the external service through direct:call, unless its response is known, and waits for a free transaction
-                        ref: callStep
+                        ref: callBeforeTransaction
               - to:
                   id: attempt-apply
                   uri: direct:apply

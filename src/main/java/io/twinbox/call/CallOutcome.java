@@ -7,6 +7,8 @@ import java.sql.Timestamp;
 /** What has become of a message's call in one attempt. It is stored if the attempt fails. */
 public final class CallOutcome {
 
+  static final String SETTLE = "Look at the service, then run call-answer or call-never-made";
+
   /** Identifies the attempt in the table of calls. Null if it had nothing to call. */
   public Timestamp began;
 
@@ -28,7 +30,7 @@ public final class CallOutcome {
       throw new RetryException(
           Retry.NEVER,
           "The message's call may have taken effect, and call.camel.yaml has been removed since. "
-              + Calls.SETTLE);
+              + SETTLE);
     }
   }
 }

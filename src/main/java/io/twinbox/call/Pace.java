@@ -1,7 +1,6 @@
 package io.twinbox.call;
 
 import com.google.common.cache.CacheBuilder;
-import io.twinbox.call.Calls.Event;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.request.CallException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.twinbox.call;
 
 import com.google.common.hash.Hashing;
 import io.twinbox.files.TopicFile;
-import io.twinbox.request.Keys;
+import io.twinbox.request.IdempotencyKeys;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ record RouteVersion(String hash, boolean oneSuffix) {
       String steps = String.valueOf(steps(routes));
       return new RouteVersion(
           Hashing.sha256().hashString(steps, StandardCharsets.UTF_8).toString().substring(0, 16),
-          steps.split("(?i)name=" + Keys.HEADER).length <= 2);
+          steps.split("(?i)name=" + IdempotencyKeys.HEADER).length <= 2);
     } catch (YamlEngineException | StackOverflowError e) {
       // Loading the route reports the mistake with its line, and stops the process.
       return new RouteVersion("", true);

@@ -1,6 +1,6 @@
 package io.twinbox.consume;
 
-import io.twinbox.call.Calls;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
@@ -41,7 +41,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final String takeStored = SqlResources.read("sql/consume/take-stored.sql");
   private final NamedParameterJdbcTemplate jdbc;
   private final LockWaits lockWaits;
-  private final Calls calls;
+  private final IdempotentCaller calls;
   private final RestoreCheck restoreCheck;
   private final SessionReset sessionReset;
   private final String consumer;
@@ -49,7 +49,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   Inbox(
       NamedParameterJdbcTemplate jdbc,
       LockWaits lockWaits,
-      Calls calls,
+      IdempotentCaller calls,
       RestoreCheck restoreCheck,
       SessionReset sessionReset,
       @Value("${twinbox.consumer}") String consumer) {
@@ -90,7 +90,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
       throw new RetryException(Retry.SOON, "The call was left to another delivery of the message");
     }
     if (delivery.call.response != null) {
-      exchange.setVariable(Calls.RESPONSE, delivery.call.response);
+      exchange.setVariable(IdempotentCaller.RESPONSE, delivery.call.response);
     }
     TransactionSynchronizationManager.registerSynchronization(sessionReset);
     afterCommit(() -> restoreCheck.applied(key));

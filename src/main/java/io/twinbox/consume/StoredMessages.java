@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.call.Calls;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.io.UncheckedIOException;
 import java.sql.Timestamp;
@@ -42,7 +42,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   private final ObjectMapper json = new ObjectMapper();
   private final Workers workers;
-  private final Calls calls;
+  private final IdempotentCaller calls;
   private final MessageKey keys;
   private final ProducerTemplate routes;
   private volatile Consumer replay;
@@ -51,7 +51,8 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private long bytesInProgress;
   private boolean mayBeMore;
 
-  StoredMessages(Workers workers, Calls calls, MessageKey keys, ProducerTemplate routes) {
+  StoredMessages(
+      Workers workers, IdempotentCaller calls, MessageKey keys, ProducerTemplate routes) {
     this.workers = workers;
     this.calls = calls;
     this.keys = keys;

@@ -1,6 +1,6 @@
 package io.twinbox.consume;
 
-import io.twinbox.call.Calls;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.consume.Lanes.Run;
 import io.twinbox.errors.LogAndRetry;
@@ -22,14 +22,14 @@ class Workers implements DisposableBean {
   private final ExecutorService threads;
   private final int count;
   private final Lanes lanes;
-  private final Calls calls;
+  private final IdempotentCaller calls;
   private final SharedTransaction shared;
   private final DeadLetters deadLetters;
   private final LogAndRetry log;
 
   Workers(
       LockWaits lockWaits,
-      Calls calls,
+      IdempotentCaller calls,
       SharedTransaction shared,
       DeadLetters deadLetters,
       LogAndRetry log) {

@@ -70,11 +70,11 @@ public class HttpSteps {
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
       case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
       case "setBody", "transform", "script", "bean" ->
-          exchange -> () -> Call.of(exchange).setBody(exchange);
+          exchange -> () -> RequestSequence.of(exchange).setBody(exchange);
       case "unmarshal", "convertBodyTo" ->
           exchange -> {
             Object original = exchange.getMessage().getBody();
-            return () -> Leftovers.of(exchange).parsed(exchange, original);
+            return () -> WithheldValues.of(exchange).parsed(exchange, original);
           };
       default -> null;
     };
@@ -84,7 +84,7 @@ public class HttpSteps {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
     boolean expectsConflict = NAMES_CONFLICT.matcher(uri).find();
     return uri.startsWith("http")
-        ? exchange -> Call.of(exchange).request(exchange, expectsConflict)::end
+        ? exchange -> RequestSequence.of(exchange).request(exchange, expectsConflict)::end
         : null;
   }
 
@@ -98,14 +98,14 @@ public class HttpSteps {
       Runnable end = request.before(exchange);
       return () -> {
         end.run();
-        Leftovers.of(exchange).keepBody(exchange);
+        WithheldValues.of(exchange).keepBody(exchange);
       };
     };
   }
 
   private static Watcher headers(List<SetHeaderDefinition> headers) {
     List<String> names = headers.stream().map(SetHeaderDefinition::getName).toList();
-    return exchange -> () -> Leftovers.of(exchange).keepHeaders(exchange, names);
+    return exchange -> () -> WithheldValues.of(exchange).keepHeaders(exchange, names);
   }
 
   /** A configurer would not reach the client that fetches OAuth2 tokens. */
@@ -116,7 +116,7 @@ public class HttpSteps {
     protected HttpClientBuilder createHttpClientBuilder(
         String uri, Map<String, Object> parameters, Map<String, Object> options) {
       return super.createHttpClientBuilder(uri, parameters, options)
-          .addExecInterceptorFirst(Transfer.NAME, Transfer::execute);
+          .addExecInterceptorFirst(ObservedRequest.NAME, ObservedRequest::execute);
     }
   }
 
@@ -137,7 +137,7 @@ public class HttpSteps {
 
     @Override
     public boolean process(Exchange exchange, AsyncCallback callback) {
-      if (Call.of(exchange) == null) {
+      if (RequestSequence.of(exchange) == null) {
         return super.process(exchange, callback);
       }
       Runnable after;

@@ -2,7 +2,7 @@ package io.twinbox.topictest;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.call.Calls;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicCamel;
@@ -126,7 +126,7 @@ final class HandlerRunner implements AutoCloseable {
   void apply(Map<String, Object> event, String response) {
     Exchange exchange = camel.getEndpoint("direct:handle").createExchange();
     Messages.copy(message(event), exchange.getMessage());
-    exchange.setVariable(Calls.RESPONSE, response);
+    exchange.setVariable(IdempotentCaller.RESPONSE, response);
     try {
       database.inSavepoint(
           () -> {

@@ -5,11 +5,11 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.LookupStep;
 import io.twinbox.pubsub.Messages;
-import io.twinbox.request.Bodies;
-import io.twinbox.request.Call;
-import io.twinbox.request.CallRoute;
+import io.twinbox.request.BodyEncoder;
 import io.twinbox.request.HttpSteps;
-import io.twinbox.request.Transfer;
+import io.twinbox.request.ObservedRequest;
+import io.twinbox.request.RequestRunner;
+import io.twinbox.request.RequestSequence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class TestedCall {
       }
       Map<String, String> form = new HashMap<>();
       fields.forEach(name -> form.put(name, null));
-      if (head.getEntity() != null && Bodies.isForm(head.getEntity().getContentType())) {
+      if (head.getEntity() != null && BodyEncoder.isForm(head.getEntity().getContentType())) {
         WWWFormCodec.parse(body, StandardCharsets.UTF_8)
             .forEach(field -> form.put(field.getName(), field.getValue()));
       }
@@ -67,7 +67,7 @@ final class TestedCall {
 
     /** Returns a test's form with its nested fields named as they are sent. */
     static Map<String, String> fields(Map<String, Object> form) {
-      return Bodies.fields(form);
+      return BodyEncoder.fields(form);
     }
   }
 
@@ -90,7 +90,7 @@ final class TestedCall {
     http.setHttpClientConfigurer(
         client ->
             client.addExecInterceptorAfter(
-                Transfer.NAME, "test", (request, s, chain) -> answer(request)));
+                ObservedRequest.NAME, "test", (request, s, chain) -> answer(request)));
     camel.getRegistry().bind("http-component", http);
     camel.getRegistry().bind("https-component", http);
     camel.getCamelContextExtension().addInterceptStrategy(HttpSteps.callRequests());
@@ -127,8 +127,8 @@ final class TestedCall {
     requests = received;
     camel.getPropertiesComponent().setLocalProperties(secrets);
     try {
-      return new CallRoute(camel, camel.createProducerTemplate())
-          .run(request -> Messages.copy(message, request), new Call(key, false, tables));
+      return new RequestRunner(camel, camel.createProducerTemplate())
+          .run(request -> Messages.copy(message, request), new RequestSequence(key, false, tables));
     } finally {
       camel.getPropertiesComponent().setLocalProperties(null);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
-import io.twinbox.call.Calls.Event;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
@@ -73,7 +72,7 @@ class CallTest extends TwinboxTest {
   }
 
   private static Pace pace(ConfigurableApplicationContext pod) {
-    return pod.getBean(Calls.class).pace();
+    return pod.getBean(IdempotentCaller.class).pace();
   }
 
   private void invoice(String id) {

@@ -2,7 +2,6 @@ package io.twinbox.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.call.Calls.Event;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.request.CallException;
 import java.time.Duration;

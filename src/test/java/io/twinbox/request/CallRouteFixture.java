@@ -40,7 +40,7 @@ abstract class CallRouteFixture {
   final LocalProvider provider = new LocalProvider(0);
   private final DataSource unused = new PGSimpleDataSource();
   CamelContext camel;
-  private CallRoute route;
+  private RequestRunner route;
   Path topicDir;
   String payload;
 
@@ -64,7 +64,7 @@ abstract class CallRouteFixture {
     camel.getCamelContextExtension().addInterceptStrategy(HttpSteps.callRequests());
     camel.setSourceLocationEnabled(true);
     camel.start();
-    route = new CallRoute(camel, camel.createProducerTemplate());
+    route = new RequestRunner(camel, camel.createProducerTemplate());
   }
 
   @BeforeEach
@@ -117,7 +117,8 @@ abstract class CallRouteFixture {
             .setData(ByteString.copyFromUtf8(payload))
             .putAllAttributes(attributes)
             .build();
-    return route.run(request -> Messages.copy(message, request), new Call(key, maybeBusy, null));
+    return route.run(
+        request -> Messages.copy(message, request), new RequestSequence(key, maybeBusy, null));
   }
 
   String call(String steps, Map<String, String> attributes) {

@@ -15,14 +15,14 @@ import org.springframework.stereotype.Component;
 /** Runs the topic's {@code call.camel.yaml}. */
 @Component
 @ConditionalOnRouteSet("consume")
-public class CallRoute {
+public class RequestRunner {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final CamelContext camel;
   private final ProducerTemplate routes;
 
-  public CallRoute(CamelContext camel, ProducerTemplate routes) {
+  public RequestRunner(CamelContext camel, ProducerTemplate routes) {
     this.camel = camel;
     this.routes = routes;
   }
@@ -32,7 +32,7 @@ public class CallRoute {
    *
    * @param fill copies the message into that of the route
    */
-  public String run(Consumer<Message> fill, Call call) {
+  public String run(Consumer<Message> fill, RequestSequence call) {
     Exchange exchange = new DefaultExchange(camel);
     fill.accept(exchange.getMessage());
     call.begin(exchange);

@@ -2,7 +2,7 @@ package io.twinbox.call;
 
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.Timer;
-import io.twinbox.call.CallTable.Known;
+import io.twinbox.call.OpenCalls.Known;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.RetryException;
@@ -10,9 +10,9 @@ import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.LookupStep;
 import io.twinbox.handler.TopicEdited;
-import io.twinbox.request.Call;
 import io.twinbox.request.CallException;
-import io.twinbox.request.CallRoute;
+import io.twinbox.request.RequestRunner;
+import io.twinbox.request.RequestSequence;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -30,24 +30,13 @@ import org.springframework.stereotype.Component;
  */
 @Component
 @ConditionalOnRouteSet("consume")
-public class Calls {
+public class IdempotentCaller {
 
   /** The variable that holds the response in {@code handle.camel.yaml}. */
   public static final String RESPONSE = "response";
 
-  static final String SETTLE = "Look at the service, then run call-answer or call-never-made";
-
-  /**
-   * What a call needs to know of its message.
-   *
-   * @param key null if it has none
-   * @param waitsFor the ordering key whose stored messages come first, or null
-   * @param failedAt when its last attempt failed, or null
-   */
-  public record Event(String key, String waitsFor, boolean stored, Instant failedAt) {}
-
-  private final CallRoute route;
-  private final CallTable table;
+  private final RequestRunner route;
+  private final OpenCalls table;
   private final Path file;
   private final Pace pace = new Pace(Clock.systemUTC());
   private final Timer answered = Metrics.timer("twinbox.call", "outcome", "answered");
@@ -57,7 +46,7 @@ public class Calls {
   /** Null if the topic has no call. */
   private volatile RouteVersion routeVersion;
 
-  Calls(CallRoute route, CallTable table, TwinboxProperties properties) {
+  IdempotentCaller(RequestRunner route, OpenCalls table, TwinboxProperties properties) {
     this.route = route;
     this.table = table;
     this.file = properties.topicDir().resolve("call.camel.yaml");
@@ -91,19 +80,19 @@ public class Calls {
   public void call(
       Event event, CallOutcome outcome, Consumer<Message> request, LookupStep.Tables tables) {
     RouteVersion version = routeVersion;
-    Known known = event.key == null || version == null ? null : table.begin(event, version);
+    Known known = event.key() == null || version == null ? null : table.begin(event, version);
     if (known != null) {
       outcome.began = known.began();
       // An operator may have corrected the response.
       outcome.response = known.answer() == null ? outcome.response : known.answer();
     }
     if (known == null || outcome.response != null) {
-      pace.passTurn(event.stored);
+      pace.passTurn(event.stored());
     } else if (known.waived()) {
       outcome.notCarriedOut = true;
-      pace.passTurn(event.stored);
+      pace.passTurn(event.stored());
     } else if (known.forgotten() || known.routeChanged()) {
-      pace.passTurn(event.stored);
+      pace.passTurn(event.stored());
       throw new RetryException(
           Retry.NEVER,
           "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s"
@@ -113,15 +102,17 @@ public class Calls {
                   known.forgotten()
                       ? "the service may have forgotten the key"
                       : "call.camel.yaml or Twinbox has changed since, so a repeat may have another key",
-                  SETTLE));
+                  CallOutcome.SETTLE));
     } else {
       LookupStep.Tables sameRows =
-          (name, query) -> table.keepRows(event.key, known, name, tables.read(name, query));
-      request(event, new Call(known.key(), known.maybeBusy(), sameRows), outcome, request);
+          (name, query) -> table.keepRows(event.key(), known, name, tables.read(name, query));
+      request(
+          event, new RequestSequence(known.key(), known.maybeBusy(), sameRows), outcome, request);
     }
   }
 
-  private void request(Event event, Call call, CallOutcome outcome, Consumer<Message> request) {
+  private void request(
+      Event event, RequestSequence call, CallOutcome outcome, Consumer<Message> request) {
     Timer.Sample start = Timer.start();
     Instant began = pace.began();
     try {
@@ -131,14 +122,14 @@ public class Calls {
         start.stop(answered);
       } else {
         outcome.notCarriedOut = true;
-        pace.passTurn(event.stored);
+        pace.passTurn(event.stored());
       }
     } catch (CallException e) {
       outcome.notCarriedOut = !e.isEffective();
       RuntimeException lookup = call.failedLookup();
       if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
         // It says nothing about the service or the message.
-        pace.passTurn(event.stored);
+        pace.passTurn(event.stored());
         throw lookup;
       }
       Retry retry = pace.failed(event, began, e);

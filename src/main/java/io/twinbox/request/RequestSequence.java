@@ -5,7 +5,7 @@ import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.HandlerGuard;
 import io.twinbox.handler.LookupStep;
-import io.twinbox.request.Leftovers.Leftover;
+import io.twinbox.request.WithheldValues.WithheldBody;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** One run of {@code call.camel.yaml}, of which it knows what its HTTP requests have done. */
-public final class Call {
+public final class RequestSequence {
 
   private static final String PROPERTY = "call";
 
@@ -57,15 +57,15 @@ public final class Call {
   /**
    * @param maybeBusy whether the service may still be at an earlier request with this key
    */
-  public Call(String key, boolean maybeBusy, LookupStep.Tables tables) {
+  public RequestSequence(String key, boolean maybeBusy, LookupStep.Tables tables) {
     this.tables = tables;
     this.key = key;
     this.maybeBusy = maybeBusy;
   }
 
   /** Returns the call that the exchange is part of, or null. */
-  static Call of(Exchange exchange) {
-    return exchange.getProperty(PROPERTY, Call.class);
+  static RequestSequence of(Exchange exchange) {
+    return exchange.getProperty(PROPERTY, RequestSequence.class);
   }
 
   void begin(Exchange exchange) {
@@ -74,7 +74,7 @@ public final class Call {
     exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
     exchange.setProperty(PROPERTY, this);
     exchange.setProperty(LookupStep.TABLES, (LookupStep.Tables) this::read);
-    Leftovers.begin(exchange, key);
+    WithheldValues.begin(exchange, key);
   }
 
   private String read(String statement, ConnectionCallback<String> query) throws Exception {
@@ -113,7 +113,7 @@ public final class Call {
   /** Notes that a step has set the body. */
   void setBody(Exchange exchange) {
     hasSetBody = true;
-    Leftovers.of(exchange).keepBody(exchange);
+    WithheldValues.of(exchange).keepBody(exchange);
   }
 
   public String key() {
@@ -155,7 +155,7 @@ public final class Call {
     private final Map<String, Object> headers;
     private final Object body;
     private final Object encoded;
-    private final Transfer transfer = new Transfer(this::beforeSending);
+    private final ObservedRequest transfer = new ObservedRequest(this::beforeSending);
     private List<String> identity;
 
     private Request(Exchange exchange, boolean expectsConflict) {
@@ -166,11 +166,11 @@ public final class Call {
         // An earlier response has set its own.
         exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
       }
-      removed = Leftovers.of(exchange).remove(message);
+      removed = WithheldValues.of(exchange).remove(message);
       // The route may have removed all headers. A request without a key could charge twice.
-      message.getHeaders().putIfAbsent(Keys.HEADER, key);
+      message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
-      encoded = Bodies.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
+      encoded = BodyEncoder.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
       message.setBody(encoded);
       // With a query in the URI, Camel would send a GET without the body, and nobody would be
       // charged. That is right only if the route has set the query, to look something up.
@@ -179,7 +179,7 @@ public final class Call {
         message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
       }
       headers = new CaseInsensitiveMap(message.getHeaders());
-      Transfer.CURRENT.set(transfer);
+      ObservedRequest.CURRENT.set(transfer);
     }
 
     private static boolean isEmpty(Object body) {
@@ -188,14 +188,14 @@ public final class Call {
 
     private void beforeSending(ClassicHttpRequest request) {
       if (request.getMethod().equals("POST") || request.getMethod().equals("PATCH")) {
-        identity = Keys.identity(request, key);
+        identity = IdempotencyKeys.identity(request, key);
         if (identities.contains(identity)) {
           IllegalStateException sameKey = new IllegalStateException(SAME_KEY);
           fatal = sameKey;
           throw sameKey;
         }
       }
-      Keys.encode(request, key);
+      IdempotencyKeys.encode(request, key);
       // Does nothing unless traces are on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
@@ -203,7 +203,7 @@ public final class Call {
 
     /** Notes what became of the request, and prepares the message for the next steps. */
     void end() {
-      Transfer.CURRENT.remove();
+      ObservedRequest.CURRENT.remove();
       Exception thrown = exchange.getException();
       HttpOperationFailedException response = transfer.errorResponse();
       Exception failure = thrown == null ? response : thrown;
@@ -219,18 +219,20 @@ public final class Call {
         identities.add(identity);
       }
       Message message = exchange.getMessage();
-      Leftover leftover = null;
+      WithheldBody leftover = null;
       if (message.getBody() == encoded) {
         // The request has failed, or its response is in a variable.
         message.setBody(body);
       } else {
-        leftover = new Leftover(message.getBody(), transfer.hasBody() ? payload : body);
+        leftover = new WithheldBody(message.getBody(), transfer.hasBody() ? payload : body);
       }
       boolean usedBody = transfer.hasBody() && leftover != null;
       // The route derives each key from the event's, so that suffixes do not pile up.
       Object nextKey =
-          transfer.isLookup() ? removed.getOrDefault(Keys.HEADER, headers.get(Keys.HEADER)) : key;
-      Leftovers.collect(exchange, nextKey, headers, removed, usedBody, leftover);
+          transfer.isLookup()
+              ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
+              : key;
+      WithheldValues.collect(exchange, nextKey, headers, removed, usedBody, leftover);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** Encodes a request's body that is a map or a list. */
-public final class Bodies {
+public final class BodyEncoder {
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
@@ -22,7 +22,7 @@ public final class Bodies {
   /** Written out, a larger exponent could fill the heap. */
   private static final int MAX_SCALE = 100;
 
-  private Bodies() {}
+  private BodyEncoder() {}
 
   public static boolean isForm(String contentType) {
     return contentType != null

@@ -1,6 +1,7 @@
 package io.twinbox.consume;
 
-import io.twinbox.call.Calls;
+import io.twinbox.call.Event;
+import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.pubsub.Messages;
 import java.util.concurrent.Semaphore;
@@ -18,9 +19,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The step of the route attempt that calls an external service, and its condition. */
 @Component
 @ConditionalOnRouteSet("consume")
-class CallStep implements Predicate, Processor {
+class CallBeforeTransaction implements Predicate, Processor {
 
-  private final Calls calls;
+  private final IdempotentCaller calls;
   private final LockWaits lockWaits;
   private final JdbcTemplate jdbc;
   private final TransactionTemplate transaction;
@@ -28,8 +29,11 @@ class CallStep implements Predicate, Processor {
   /** Camel's throttle forgets its count if no message ends for 10 seconds. */
   private final Semaphore transactions;
 
-  CallStep(
-      Calls calls, LockWaits lockWaits, JdbcTemplate jdbc, PlatformTransactionManager manager) {
+  CallBeforeTransaction(
+      IdempotentCaller calls,
+      LockWaits lockWaits,
+      JdbcTemplate jdbc,
+      PlatformTransactionManager manager) {
     this.calls = calls;
     this.lockWaits = lockWaits;
     this.jdbc = jdbc;
@@ -51,7 +55,7 @@ class CallStep implements Predicate, Processor {
       calls.republished(delivery.key, createdAt);
     }
     calls.call(
-        new Calls.Event(
+        new Event(
             delivery.key,
             delivery.waitsFor(),
             delivery.isStored(),

@@ -27,12 +27,12 @@ import org.apache.hc.core5.util.Timeout;
  * A request and its response as the HTTP client sees them. The route's message cannot tell: a step
  * may accept any status, or put the response elsewhere.
  */
-public final class Transfer {
+public final class ObservedRequest {
 
   public static final String NAME = "transfer";
 
   /** The transfer of this thread's step. Camel gives the HTTP client no exchange. */
-  static final ThreadLocal<Transfer> CURRENT = new ThreadLocal<>();
+  static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
 
   private final Consumer<ClassicHttpRequest> beforeSending;
   private String method;
@@ -40,7 +40,7 @@ public final class Transfer {
   private boolean awaitsToken;
   private HttpOperationFailedException errorResponse;
 
-  Transfer(Consumer<ClassicHttpRequest> beforeSending) {
+  ObservedRequest(Consumer<ClassicHttpRequest> beforeSending) {
     this.beforeSending = beforeSending;
   }
 
@@ -66,7 +66,7 @@ public final class Transfer {
   static ClassicHttpResponse execute(
       ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
       throws IOException, HttpException {
-    Transfer transfer = CURRENT.get();
+    ObservedRequest transfer = CURRENT.get();
     // Camel fetches an OAuth2 token from within the request, just before it is sent.
     boolean forToken = transfer.method != null;
     transfer.awaitsToken = forToken;

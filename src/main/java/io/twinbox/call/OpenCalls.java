@@ -1,6 +1,5 @@
 package io.twinbox.call;
 
-import io.twinbox.call.Calls.Event;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
@@ -15,7 +14,7 @@ import org.springframework.stereotype.Component;
 /** What is known of calls whose messages have not taken effect, over all pods. */
 @Component
 @ConditionalOnRouteSet("consume")
-class CallTable {
+class OpenCalls {
 
   private final JdbcClient jdbc;
   private final String consumer;
@@ -24,7 +23,7 @@ class CallTable {
   private final String keepRows = SqlResources.read("sql/call/keep-rows.sql");
   private final String republished = SqlResources.read("sql/call/republished.sql");
 
-  CallTable(
+  OpenCalls(
       JdbcClient jdbc, CallProperties properties, @Value("${twinbox.consumer}") String consumer) {
     this.jdbc = jdbc;
     this.consumer = consumer;

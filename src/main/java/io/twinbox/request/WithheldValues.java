@@ -15,10 +15,10 @@ import org.apache.camel.util.CaseInsensitiveMap;
  * @param headers by name, in any case
  * @param body the response
  */
-record Leftovers(Map<String, Object> headers, Leftover body) {
+record WithheldValues(Map<String, Object> headers, WithheldBody body) {
 
   /** The next request has the replacement, unless the route has set another value. */
-  record Leftover(Object value, Object replacement) {}
+  record WithheldBody(Object value, Object replacement) {}
 
   private static final String PROPERTY = "callLeftovers";
   private static final String JSON = "application/json";
@@ -32,20 +32,20 @@ record Leftovers(Map<String, Object> headers, Leftover body) {
           Exchange.HTTP_QUERY,
           Exchange.HTTP_RAW_QUERY);
 
-  static Leftovers of(Exchange exchange) {
-    return exchange.getProperty(PROPERTY, Leftovers.class);
+  static WithheldValues of(Exchange exchange) {
+    return exchange.getProperty(PROPERTY, WithheldValues.class);
   }
 
   /** Prepares a message for its first request. */
   static void begin(Exchange exchange, String key) {
     Message message = exchange.getMessage();
     Map<String, Object> headers = new CaseInsensitiveMap();
-    message.getHeaders().forEach((name, value) -> headers.put(name, new Leftover(value, null)));
-    message.setHeader(Keys.HEADER, key);
+    message.getHeaders().forEach((name, value) -> headers.put(name, new WithheldBody(value, null)));
+    message.setHeader(IdempotencyKeys.HEADER, key);
     message.setHeader(Exchange.CONTENT_TYPE, JSON);
-    headers.remove(Keys.HEADER);
+    headers.remove(IdempotencyKeys.HEADER);
     headers.remove(Exchange.CONTENT_TYPE);
-    exchange.setProperty(PROPERTY, new Leftovers(headers, null));
+    exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
   /** Notes that the route has set these headers, perhaps to the values that they had. */
@@ -53,20 +53,20 @@ record Leftovers(Map<String, Object> headers, Leftover body) {
     if (names.stream().anyMatch(headers::containsKey)) {
       Map<String, Object> others = new CaseInsensitiveMap(headers);
       names.forEach(others::remove);
-      exchange.setProperty(PROPERTY, new Leftovers(others, body));
+      exchange.setProperty(PROPERTY, new WithheldValues(others, body));
     }
   }
 
   /** Notes that the route has set the body, perhaps to the response. */
   void keepBody(Exchange exchange) {
-    exchange.setProperty(PROPERTY, new Leftovers(headers, null));
+    exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
   /** Notes that a step has parsed a body. If that was the response, it still is. */
   void parsed(Exchange exchange, Object original) {
     if (body != null && body.value == original) {
-      Leftover response = new Leftover(exchange.getMessage().getBody(), body.replacement);
-      exchange.setProperty(PROPERTY, new Leftovers(headers, response));
+      WithheldBody response = new WithheldBody(exchange.getMessage().getBody(), body.replacement);
+      exchange.setProperty(PROPERTY, new WithheldValues(headers, response));
     }
   }
 
@@ -75,7 +75,7 @@ record Leftovers(Map<String, Object> headers, Leftover body) {
     Map<String, Object> removed = new CaseInsensitiveMap();
     headers.forEach(
         (name, entry) -> {
-          Leftover header = (Leftover) entry;
+          WithheldBody header = (WithheldBody) entry;
           if (message.getHeader(name) == header.value) {
             removed.put(name, message.removeHeader(name));
             if (header.replacement != null) {
@@ -104,7 +104,7 @@ record Leftovers(Map<String, Object> headers, Leftover body) {
       Map<String, Object> sent,
       Map<String, Object> removed,
       boolean usedBody,
-      Leftover response) {
+      WithheldBody response) {
     Map<String, Object> next = new CaseInsensitiveMap(sent);
     OF_ONE_REQUEST.forEach(next::remove);
     if (usedBody) {
@@ -113,14 +113,14 @@ record Leftovers(Map<String, Object> headers, Leftover body) {
     Map<String, Object> current = exchange.getMessage().getHeaders();
     removed.forEach(current::putIfAbsent);
     next.forEach(current::putIfAbsent);
-    current.put(Keys.HEADER, key);
+    current.put(IdempotencyKeys.HEADER, key);
     Map<String, Object> headers = new CaseInsensitiveMap();
     current.forEach(
         (name, value) -> {
           if (value != next.get(name)) {
-            headers.put(name, new Leftover(value, next.get(name)));
+            headers.put(name, new WithheldBody(value, next.get(name)));
           }
         });
-    exchange.setProperty(PROPERTY, new Leftovers(headers, response));
+    exchange.setProperty(PROPERTY, new WithheldValues(headers, response));
   }
 }

@@ -3,8 +3,7 @@ package io.twinbox.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.twinbox.call.CallTable.Known;
-import io.twinbox.call.Calls.Event;
+import io.twinbox.call.OpenCalls.Known;
 import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
@@ -29,16 +28,16 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** What is recorded of calls, by database users who have only the rights of their roles. */
-class CallTableTest extends TwinboxTest {
+class OpenCallsTest extends TwinboxTest {
 
-  private CallTable table;
+  private OpenCalls table;
 
   @BeforeEach
   void roles() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     table =
-        new CallTable(
+        new OpenCalls(
             JdbcClient.create(as("consume")), new CallProperties(Duration.ofHours(23)), "ledger");
   }
 

@@ -16,7 +16,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 
 /** The idempotency keys in a request, whatever the service calls them. */
-public final class Keys {
+public final class IdempotencyKeys {
 
   public static final String HEADER = "Idempotency-Key";
 
@@ -32,7 +32,7 @@ public final class Keys {
 
   private static final Pattern BEYOND_LATIN_1 = Pattern.compile("[^\\x00-\\xFF]+");
 
-  private Keys() {}
+  private IdempotencyKeys() {}
 
   private static boolean isKey(Header header, String eventKey) {
     String value = header.getValue();
