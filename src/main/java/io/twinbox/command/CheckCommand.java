@@ -91,7 +91,7 @@ final class CheckCommand implements Callable<Integer> {
       throws SQLException, IOException {
     if (database || local == null) {
       return TopicCheck.check(
-          folder, database ? OperationCommand.dataSource(environment) : null, warnings);
+          folder, database ? new Databases(environment).primary() : null, warnings);
     }
     if (!Folders.tables(folder).isEmpty()) {
       return TopicTests.checkWithTables(folder, local.postgres(), warnings);

@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import io.twinbox.config.SettingsCheck;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.FirstVersion;
 import io.twinbox.errors.DatabaseFailure;
 import io.twinbox.errors.SqlState;
@@ -126,8 +127,7 @@ public final class Commands {
     line.setExecutionStrategy(parsed -> execute(parsed, environment));
     line.setExecutionExceptionHandler(
         (thrown, command, parsed) -> {
-          Throwable failure =
-              FirstVersion.explain(thrown, () -> OperationCommand.dataSource(environment));
+          Throwable failure = FirstVersion.explain(thrown, new Databases(environment)::primary);
           DatabaseFailure connection = DatabaseFailure.of(failure, environment);
           command
               .getErr()
@@ -145,8 +145,8 @@ public final class Commands {
     }
     if (parsed.hasSubcommand()
         && !(parsed.subcommand().commandSpec().userObject() instanceof CheckCommand)) {
-      String dir = environment.getProperty("twinbox.topic-dir", ".");
-      if (!Files.isDirectory(Path.of(dir))) {
+      Path dir = TopicSettings.folder(environment);
+      if (!Files.isDirectory(dir)) {
         // Not an error: the image names a folder, and all settings may be in the environment.
         parsed
             .commandSpec()

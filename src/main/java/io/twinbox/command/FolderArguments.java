@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.config.TopicSettings;
 import java.nio.file.Path;
 import java.util.List;
 import org.springframework.core.env.Environment;
@@ -14,8 +15,6 @@ final class FolderArguments {
   private List<Path> folders;
 
   List<Path> orDefault(Environment environment) {
-    return folders == null
-        ? List.of(Path.of(environment.getRequiredProperty("twinbox.topic-dir")))
-        : folders;
+    return folders == null ? List.of(TopicSettings.folder(environment)) : folders;
   }
 }

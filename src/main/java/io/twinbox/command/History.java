@@ -7,7 +7,6 @@ import java.util.Map;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** What a topic has published, in temporary tables of the outbox's database. */
 final class History {
@@ -40,7 +39,7 @@ final class History {
 
   History(Connection outbox, MapSqlParameterSource parameters) {
     this.outbox = outbox;
-    this.jdbc = new NamedParameterJdbcTemplate(new SingleConnectionDataSource(outbox, true));
+    this.jdbc = Databases.jdbc(outbox);
     this.parameters = parameters;
     execute("SET work_mem = '64MB'; SET jit = off");
     execute(statement("create-tables"));

@@ -86,8 +86,9 @@ final class HistoryCommand implements Callable<Integer> {
         copy.parameters(environment)
             .addValue("from", Objects.toString(from, "-infinity"), Types.OTHER)
             .addValue("calls_from", calls ? Objects.toString(callsFrom, "infinity") : "-infinity");
-    try (Connection outbox = OperationCommand.dataSource(environment).getConnection();
-        Connection inbox = new ConsumerDatabase(environment).connect()) {
+    Databases databases = new Databases(environment);
+    try (Connection outbox = databases.primary().getConnection();
+        Connection inbox = databases.connectToInbox()) {
       copy.warnIfEmpty(outbox, parameters);
       History history = new History(outbox, parameters);
       Counts counts = history.list();

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlOperations;
 import java.io.IOException;
@@ -11,10 +12,8 @@ import java.util.Map;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -54,7 +53,7 @@ final class InboxCopy {
 
   /** With another folder, the command would not know that the consumer makes calls. */
   Path consumersFolder(Environment environment) throws IOException {
-    Path folder = Path.of(environment.getRequiredProperty("twinbox.topic-dir"));
+    Path folder = TopicSettings.folder(environment);
     String consumer = environment.getRequiredProperty("twinbox.consumer");
     Path settings = folder.resolve("topic.properties");
     String named =
@@ -102,7 +101,7 @@ final class InboxCopy {
 
   /** A consumer's own database has an outbox, too, in which nothing would be found. */
   void warnIfEmpty(Connection outbox, MapSqlParameterSource parameters) {
-    if (!new NamedParameterJdbcTemplate(new SingleConnectionDataSource(outbox, true))
+    if (!Databases.jdbc(outbox)
         .queryForObject(
             SqlResources.read("sql/restore/has-topic.sql"), parameters, Boolean.class)) {
       spec.commandLine()
@@ -132,8 +131,8 @@ final class InboxCopy {
   /** Reads a row at a time, because one may have 10 MB. */
   static NamedParameterJdbcTemplate inTransaction(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
-    JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-    jdbc.setFetchSize(1);
-    return new NamedParameterJdbcTemplate(jdbc);
+    NamedParameterJdbcTemplate jdbc = Databases.jdbc(connection);
+    jdbc.getJdbcTemplate().setFetchSize(1);
+    return jdbc;
   }
 }

@@ -1,6 +1,5 @@
 package io.twinbox.command;
 
-import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
@@ -12,10 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.IsolationLevelDataSourceAdapter;
 import org.springframework.util.StringUtils;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -86,29 +82,6 @@ final class OperationCommand implements Callable<Integer> {
     return spec;
   }
 
-  static DataSource dataSource(Environment environment) {
-    String url = environment.getProperty("spring.datasource.url");
-    if (url == null) {
-      throw new IllegalArgumentException("SPRING_DATASOURCE_URL is not set");
-    }
-    return dataSource(environment, url, "spring.datasource");
-  }
-
-  /** Has the isolation level of the pods, whatever the database's default is. */
-  static DataSource dataSource(Environment environment, String url, String login) {
-    IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
-    database.setTargetDataSource(
-        new DriverManagerDataSource(
-            url,
-            environment.getProperty(login + ".username"),
-            environment.getProperty(login + ".password")));
-    database.setIsolationLevel(
-        UtilityElf.getTransactionIsolation(
-            environment.getProperty(
-                "spring.datasource.hikari.transaction-isolation", "TRANSACTION_READ_COMMITTED")));
-    return database;
-  }
-
   private static String option(SqlFile.Field field) {
     return "--" + field.name().replace('_', '-');
   }
@@ -125,7 +98,7 @@ final class OperationCommand implements Callable<Integer> {
       arguments.put(field.name(), argument(given, field));
     }
     boolean commit = given.hasMatchedOption("--yes");
-    SqlOperations operations = new SqlOperations(dataSource(environment), environment);
+    SqlOperations operations = new SqlOperations(new Databases(environment).primary(), environment);
     Result result = operations.run(file, arguments, WHO, commit);
     boolean underWay = commit && isAwaitable() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.config.TopicSettings;
 import io.twinbox.topictest.Rehearsal;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -41,9 +42,9 @@ final class RehearseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     return Rehearsal.run(
-            Path.of(environment.getRequiredProperty("twinbox.topic-dir")),
+            TopicSettings.folder(environment),
             folder,
-            OperationCommand.dataSource(environment),
+            new Databases(environment).primary(),
             last,
             spec.commandLine().getOut()::println)
         ? 1

@@ -83,18 +83,18 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws SQLException, IOException {
     requireTimes();
     boolean calls = Files.exists(copy.consumersFolder(environment).resolve("call.camel.yaml"));
-    ConsumerDatabase database = new ConsumerDatabase(environment);
+    Databases databases = new Databases(environment);
     Instant since = from == null ? backup.minus(PUB_SUB_RETENTION) : from;
     MapSqlParameterSource parameters = parameters(since);
     List<Map<String, Object>> summary;
-    try (Connection outbox = OperationCommand.dataSource(environment).getConnection();
-        Connection inbox = database.connect()) {
+    try (Connection outbox = databases.primary().getConnection();
+        Connection inbox = databases.connectToInbox()) {
       NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
       if (!copy.requireStopped(toInbox, parameters)) {
         copy.warnOfUnknownConsumer();
       }
       copy.warnIfEmpty(outbox, parameters);
-      database.showTo(outbox, since);
+      databases.exposeInboxTo(outbox, since);
       InboxCopy.nameOperator(toInbox);
       RowCallbackHandler store =
           batch ->

@@ -81,7 +81,7 @@ final class TestCommand implements Callable<Integer> {
     if (from != null) {
       spec.commandLine()
           .getOut()
-          .print(RealEvent.asTest(from, OperationCommand.dataSource(environment), environment));
+          .print(RealEvent.asTest(from, new Databases(environment).primary(), environment));
       spec.commandLine().getOut().flush();
       return 0;
     }
@@ -92,7 +92,7 @@ final class TestCommand implements Callable<Integer> {
       return roots.stream().allMatch(Files::isDirectory) ? 1 : Commands.WRONG_USAGE;
     }
     DataSource server =
-        database || local == null ? OperationCommand.dataSource(environment) : local.postgres();
+        database || local == null ? new Databases(environment).primary() : local.postgres();
     while (true) {
       Map<Path, Long> tested = Folders.changeTimes(roots);
       int exitCode = run(Folders.in(roots), server);

@@ -167,8 +167,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
 
   /** Refuses a topic.properties with mistakes. */
   public static void requireValidFile(Environment environment) {
-    List<Finding> findings =
-        PropertiesFileCheck.check(Path.of(environment.getProperty("twinbox.topic-dir", ".")));
+    List<Finding> findings = PropertiesFileCheck.check(TopicSettings.folder(environment));
     if (!findings.isEmpty()) {
       throw new StartupException(findings);
     }
@@ -177,8 +176,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
   /** Finds names and values, in the topic's file and elsewhere, that are not what they seem. */
   public static List<Finding> check(ConfigurableEnvironment environment) {
     List<Finding> findings =
-        new ArrayList<>(
-            PropertiesFileCheck.check(Path.of(environment.getProperty("twinbox.topic-dir", "."))));
+        new ArrayList<>(PropertiesFileCheck.check(TopicSettings.folder(environment)));
     Set<String> texts = new HashSet<>(HiddenCharacterCheck.names());
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {

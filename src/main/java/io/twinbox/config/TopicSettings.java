@@ -27,6 +27,11 @@ public record TopicSettings(Environment environment) implements PropertiesSource
     return environment;
   }
 
+  /** Returns the folder of the topic or consumer that these settings are for. */
+  public static Path folder(Environment settings) {
+    return Path.of(settings.getProperty("twinbox.topic-dir", "."));
+  }
+
   @Override
   public String getName() {
     return "settings";

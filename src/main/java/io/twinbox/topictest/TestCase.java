@@ -1,13 +1,13 @@
 package io.twinbox.topictest;
 
 import com.google.common.collect.Maps;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.topictest.TestedCall.Request;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,9 +92,7 @@ final class TestCase {
     if (!test.containsKey("given")) {
       return List.of();
     }
-    GivenRows query =
-        new GivenRows(
-            Folders.withQuery(Path.of(settings.getRequiredProperty("twinbox.topic-dir"))));
+    GivenRows query = new GivenRows(Folders.withQuery(TopicSettings.folder(settings)));
     Map<String, String> tables = new LinkedHashMap<>();
     for (Map.Entry<String, Object> table : file.map(test.get("given")).entrySet()) {
       String[] columns = query.columns(table.getKey()).keySet().toArray(String[]::new);

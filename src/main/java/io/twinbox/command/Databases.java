@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.errors.Causes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,44 +8,81 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import javax.sql.DataSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyInputStream;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.IsolationLevelDataSourceAdapter;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.StringUtils;
 
-/** The database with the inbox, for commands that compare it with the outbox. */
-final class ConsumerDatabase {
+/**
+ * The databases that a command connects to. The consumer's may be another one than the outbox's.
+ */
+final class Databases {
+
+  private static final String INBOX = "twinbox.reconcile.inbox";
 
   private final Environment environment;
-  private final String url;
+  private final String inboxUrl;
 
-  ConsumerDatabase(Environment environment) {
+  Databases(Environment environment) {
     this.environment = environment;
-    this.url = environment.getProperty("twinbox.reconcile.inbox.url");
+    this.inboxUrl = environment.getProperty(INBOX + ".url");
   }
 
-  Connection connect() throws SQLException {
-    if (!StringUtils.hasText(url)) {
-      return OperationCommand.dataSource(environment).getConnection();
+  /** Returns the database of SPRING_DATASOURCE_URL. */
+  DataSource primary() {
+    String url = environment.getProperty("spring.datasource.url");
+    if (url == null) {
+      throw new IllegalArgumentException("SPRING_DATASOURCE_URL is not set");
+    }
+    return dataSource(url, "spring.datasource");
+  }
+
+  Connection connectToInbox() throws SQLException {
+    if (!StringUtils.hasText(inboxUrl)) {
+      return primary().getConnection();
     }
     try {
-      return OperationCommand.dataSource(environment, url, "twinbox.reconcile.inbox")
-          .getConnection();
+      return dataSource(inboxUrl, INBOX).getConnection();
     } catch (SQLException e) {
       throw new IllegalStateException(
           "The consumer's database (TWINBOX_RECONCILE_INBOX_URL): " + Causes.describe(e));
     }
   }
 
+  /** Has the isolation level of the pods, whatever the database's default is. */
+  private DataSource dataSource(String url, String login) {
+    IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
+    database.setTargetDataSource(
+        new DriverManagerDataSource(
+            url,
+            environment.getProperty(login + ".username"),
+            environment.getProperty(login + ".password")));
+    database.setIsolationLevel(
+        UtilityElf.getTransactionIsolation(
+            environment.getProperty(
+                "spring.datasource.hikari.transaction-isolation", "TRANSACTION_READ_COMMITTED")));
+    return database;
+  }
+
+  /** Returns a template that runs all statements on this connection, and leaves it open. */
+  static NamedParameterJdbcTemplate jdbc(Connection connection) {
+    return new NamedParameterJdbcTemplate(new SingleConnectionDataSource(connection, true));
+  }
+
   /**
    * Lets statements on a connection to the outbox see the consumer's messages. From another
    * database they are copied into temporary tables, which hide the tables of the same name.
    */
-  void showTo(Connection outbox, Instant since) throws SQLException, IOException {
-    if (!StringUtils.hasText(url)) {
+  void exposeInboxTo(Connection outbox, Instant since) throws SQLException, IOException {
+    if (!StringUtils.hasText(inboxUrl)) {
       return;
     }
-    try (Connection inbox = connect()) {
+    try (Connection inbox = connectToInbox()) {
       // One snapshot: a message that takes effect meanwhile is in one of the copies.
       inbox.setAutoCommit(false);
       inbox.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
