@@ -7,7 +7,6 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.SourceRows;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +69,7 @@ final class HistoryCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws SQLException, IOException, InterruptedException {
+  public Integer call() throws SQLException, InterruptedException {
     if (step != null && (from == null || !BackfillCommand.STEP.matcher(step).matches())) {
       throw new ParameterException(
           spec.commandLine(), "--step needs --from, and a number with a unit, such as 30d");

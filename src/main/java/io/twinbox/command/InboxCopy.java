@@ -3,15 +3,12 @@ package io.twinbox.command;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlOperations;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.FileSystemResource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,15 +49,13 @@ final class InboxCopy {
   }
 
   /** With another folder, the command would not know that the consumer makes calls. */
-  Path consumersFolder(Environment environment) throws IOException {
+  Path consumersFolder(Environment environment) {
     Path folder = TopicSettings.folder(environment);
     String consumer = environment.getRequiredProperty("twinbox.consumer");
-    Path settings = folder.resolve("topic.properties");
     String named =
-        Files.exists(settings)
-            ? PropertiesLoaderUtils.loadProperties(new FileSystemResource(settings))
-                .getProperty("twinbox.consumer", consumer)
-            : consumer;
+        TopicSettings.inFile(environment, "twinbox.consumer")
+            .map(environment::resolvePlaceholders)
+            .orElse(consumer);
     if (consumer.isEmpty() || environment.getRequiredProperty("topic.name").isEmpty()) {
       throw new IllegalArgumentException(
           "TOPIC_NAME and TWINBOX_CONSUMER must be set. Run this in the consumer's folder, or set TWINBOX_TOPIC_DIR to it.");

@@ -2,7 +2,6 @@ package io.twinbox.config;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.files.TopicFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,8 +89,6 @@ public final class ProjectCheck {
 
   private static Finding finding(Path dir, String setting, String problem, String remedy) {
     Path file = dir.resolve(PropertiesFileCheck.FILE);
-    String text = TopicFile.read(file);
-    return new Finding(
-        file.toString(), Finding.line(text, text.lastIndexOf(setting)), problem, remedy);
+    return new Finding(file.toString(), PropertiesFileCheck.line(file, setting), problem, remedy);
   }
 }

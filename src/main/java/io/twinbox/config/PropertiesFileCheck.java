@@ -58,7 +58,16 @@ final class PropertiesFileCheck {
     return settings;
   }
 
-  /** Finds what is wrong in a topic's folder, if it has such a file. */
+  /** Returns the last line that sets this setting, or 1. */
+  static int line(Path file, String name) {
+    return parse(TopicFile.read(file)).stream()
+        .filter(setting -> SettingNames.canonical(setting.name()).equals(name))
+        .mapToInt(Setting::line)
+        .max()
+        .orElse(1);
+  }
+
+  /** Finds the mistakes in a folder's topic.properties, if it has one. */
   static List<Finding> check(Path topicDir) {
     Path path = topicDir.resolve(FILE);
     if (!Files.exists(path)) {

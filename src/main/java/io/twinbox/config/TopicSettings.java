@@ -2,6 +2,8 @@ package io.twinbox.config;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.camel.spi.PropertiesSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -30,6 +32,16 @@ public record TopicSettings(Environment environment) implements PropertiesSource
   /** Returns the folder of the topic or consumer that these settings are for. */
   public static Path folder(Environment settings) {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
+  }
+
+  /** Returns a value of topic.properties, even if the environment overrides it. */
+  public static Optional<String> inFile(Environment settings, String name) {
+    return ((ConfigurableEnvironment) settings)
+        .getPropertySources().stream()
+            .filter(source -> source.getName().contains(PropertiesFileCheck.FILE))
+            .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
+            .map(Object::toString)
+            .findFirst();
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.RuntimeCamelException;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** A topic's handler, without the rest of Twinbox, on a database where nothing is committed. */
@@ -31,21 +31,15 @@ final class HandlerRunner implements AutoCloseable {
   private final TestedCall call;
   private final MessageKey keys;
 
-  HandlerRunner(Path topicDir, ConfigurableEnvironment settings, Sandbox database) {
+  HandlerRunner(Path topicDir, Environment settings, Sandbox database) {
     SettingsCheck.requireValidFile(settings);
     this.database = database;
     keys = new MessageKey(KeyProperties.of(settings));
     camel = TopicCamel.create(settings, database.connection);
     Path file = topicDir.resolve("call.camel.yaml");
-    call = Files.exists(file) ? new TestedCall(camel, file, name -> isIn(settings, name)) : null;
+    call = Files.exists(file) ? new TestedCall(camel, file, settings) : null;
     RouteLoader.loadHandler(camel, topicDir, database.connection, null);
     camel.start();
-  }
-
-  /** Whether topic.properties has the setting. */
-  private static boolean isIn(ConfigurableEnvironment settings, String name) {
-    return settings.getPropertySources().stream()
-        .anyMatch(s -> s.getName().contains("topic.properties") && s.containsProperty(name));
   }
 
   private PubsubMessage message(Map<String, Object> event) {

@@ -2,6 +2,7 @@ package io.twinbox.topictest;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.LookupStep;
 import io.twinbox.pubsub.Messages;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -32,6 +32,7 @@ import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.net.WWWFormCodec;
+import org.springframework.core.env.Environment;
 
 /** Runs a topic's {@code call.camel.yaml} in a test, which plays the service. */
 final class TestedCall {
@@ -79,12 +80,9 @@ final class TestedCall {
   private String response;
 
   /**
-   * Prepares Camel for the topic's routes.
-   *
-   * @param isKnown whether a setting is in the topic's folder. Others may be secrets, so that their
-   *     names are sent instead
+   * A setting that is not in topic.properties may be a secret, so the test sends its name instead.
    */
-  TestedCall(CamelContext camel, Path file, Predicate<String> isKnown) {
+  TestedCall(CamelContext camel, Path file, Environment settings) {
     this.camel = camel;
     HttpComponent http = HttpSteps.http();
     http.setHttpClientConfigurer(
@@ -96,7 +94,7 @@ final class TestedCall {
     camel.getCamelContextExtension().addInterceptStrategy(HttpSteps.callRequests());
     Matcher names = SETTING.matcher(TopicFile.read(file));
     while (names.find()) {
-      if (!isKnown.test(names.group(1))) {
+      if (TopicSettings.inFile(settings, names.group(1)).isEmpty()) {
         secrets.put(names.group(1), names.group(1));
       }
     }

@@ -248,4 +248,15 @@ class RestoreCommandTest extends CommandTestBase {
     assertThat(run((command + " --with-outbox").split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains("TWINBOX_TOPIC_DIR");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"twinbox.consumer=mail", "TWINBOX_CONSUMER=mail", "\uFEFFtwinbox.consumer=mail"})
+  void warnsInTheFolderOfAnotherConsumer(String setting) throws IOException {
+    topicFile("topic.properties", setting);
+
+    repair(RESTORE + " --stopped=" + hoursAgo(1));
+
+    assertThat(err.toString()).contains("is the folder of the consumer mail");
+  }
 }

@@ -57,4 +57,15 @@ class ProjectCheckTest {
         .asString()
         .startsWith(project.resolve("b/topic.properties") + ":3: " + project.resolve("a"));
   }
+
+  @Test
+  void aFindingNamesTheLineThatSetsTheValue() throws IOException {
+    folder("orders", "orders", "orders-ledger");
+    folder("orders/copy", "", "");
+    Files.writeString(
+        project.resolve("orders/copy/topic.properties"),
+        "# A copy\nTOPIC_NAME=oders\n# Changing topic.name needs accept-name\n");
+
+    assertThat(findings()).singleElement().asString().startsWith("orders/copy/topic.properties:2:");
+  }
 }
