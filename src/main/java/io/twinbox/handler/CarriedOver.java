@@ -24,7 +24,7 @@ record CarriedOver(CamelContext camel) {
     List<Finding> warnings = new ArrayList<>();
     for (ProcessorDefinition<?> step : steps) {
       if (isRequest(step)) {
-        List<ProcessorDefinition<?>> siblings = step.getParent().getOutputs();
+        List<ProcessorDefinition<?>> siblings = Steps.sequence(step);
         List<ProcessorDefinition<?>> before = siblings.subList(0, siblings.indexOf(step));
         List<ProcessorDefinition<?>> own = sinceLastRequest(before);
         int last = before.size() - own.size() - 1;
@@ -46,7 +46,7 @@ record CarriedOver(CamelContext camel) {
 
     boolean sets(String header) {
       return preparation.stream()
-          .flatMap(other -> RequestValues.headers(other).stream())
+          .flatMap(other -> Steps.headers(other).stream())
           .anyMatch(set -> header.equalsIgnoreCase(set.getName()));
     }
 
@@ -62,8 +62,8 @@ record CarriedOver(CamelContext camel) {
           .allMatch(
               other ->
                   KEEP_BODY.contains(other.getShortName())
-                      && RequestValues.headers(other).stream()
-                          .noneMatch(header -> RequestValues.text(header).contains("${body")));
+                      && Steps.headers(other).stream()
+                          .noneMatch(header -> Steps.text(header).contains("${body")));
     }
   }
 

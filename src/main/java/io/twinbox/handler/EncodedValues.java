@@ -24,7 +24,7 @@ final class EncodedValues implements Predicate<String> {
 
   EncodedValues(List<ProcessorDefinition<?>> steps) {
     for (ProcessorDefinition<?> step : steps) {
-      RequestValues.headers(step).forEach(header -> add("header", header.getName(), header));
+      Steps.headers(step).forEach(header -> add("header", header.getName(), header));
       if (step instanceof SetVariableDefinition variable) {
         add("variable", variable.getName(), variable);
       } else if (step instanceof SetPropertyDefinition property) {
@@ -38,7 +38,7 @@ final class EncodedValues implements Predicate<String> {
         step.getExpression() instanceof MethodCallExpression bean
             ? "java.net.URLEncoder".equals(bean.getBeanTypeName())
                 && String.valueOf(bean.getMethod()).startsWith("encode")
-            : ENCODER.matcher(RequestValues.text(step)).matches();
+            : ENCODER.matcher(Steps.text(step)).matches();
     names.merge("${%s.%s}".formatted(kind, name), encodes, Boolean::logicalAnd);
   }
 

@@ -77,7 +77,7 @@ record EndpointCheck(
     if (component.startsWith("http")
         && camel.getGlobalOption(StrictMode.OPTION) != null
         && !uri.contains("httpMethod=")
-        && step.getParent().getOutputs().stream()
+        && Steps.sequence(step).stream()
             .anyMatch(
                 s -> s instanceof SetHeaderDefinition h && "CamelHttpQuery".equals(h.getName()))) {
       findings.add(
@@ -233,14 +233,14 @@ record EndpointCheck(
    */
   private void checkBody(ProcessorDefinition<?> step, char mark, boolean parameters)
       throws Exception {
-    List<ProcessorDefinition<?>> steps = step.getParent().getOutputs();
+    List<ProcessorDefinition<?>> steps = Steps.sequence(step);
     int i = steps.indexOf(step) - 1;
     while (i >= 0 && KEEP_BODY.contains(steps.get(i).getShortName())) {
       i--;
     }
     String statement =
         i >= 0 && steps.get(i) instanceof SetBodyDefinition body
-            ? StepCheck.constant(body.getExpression())
+            ? Steps.constant(body.getExpression())
             : null;
     if (statement == null) {
       findings.add(

@@ -14,9 +14,7 @@ import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SetBodyDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
-import org.apache.camel.model.SetHeadersDefinition;
 import org.apache.camel.model.TransformDefinition;
-import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.TypedExpressionDefinition;
 
 /**
@@ -42,7 +40,8 @@ final class RequestValues {
   }
 
   void escape() {
-    List<SetHeaderDefinition> headers = steps.stream().flatMap(s -> headers(s).stream()).toList();
+    List<SetHeaderDefinition> headers =
+        steps.stream().flatMap(s -> Steps.headers(s).stream()).toList();
     for (SetHeaderDefinition header : headers) {
       switch (String.valueOf(header.getName()).toLowerCase(Locale.ROOT)) {
         case "camelhttppath" -> escape(header, RequestValues::inPath);
@@ -52,36 +51,22 @@ final class RequestValues {
       }
     }
     boolean sendsForms =
-        headers.stream().anyMatch(header -> text(header).contains("x-www-form-urlencoded"));
+        headers.stream().anyMatch(header -> Steps.text(header).contains("x-www-form-urlencoded"));
     for (ProcessorDefinition<?> step : steps) {
       if (step instanceof SetBodyDefinition || step instanceof TransformDefinition) {
         ExpressionNode body = (ExpressionNode) step;
-        if (sendsForms && FORM.matcher(text(body)).lookingAt()) {
+        if (sendsForms && FORM.matcher(Steps.text(body)).lookingAt()) {
           escape(body, RequestValues::inQuery);
-        } else if (JSON.matcher(text(body)).lookingAt()) {
+        } else if (JSON.matcher(Steps.text(body)).lookingAt()) {
           escape(body, RequestValues::inJson);
         }
       }
     }
   }
 
-  /** Returns the headers that a step sets. */
-  static List<SetHeaderDefinition> headers(ProcessorDefinition<?> step) {
-    if (step instanceof SetHeadersDefinition several) {
-      return several.getHeaders();
-    }
-    return step instanceof SetHeaderDefinition header ? List.of(header) : List.of();
-  }
-
-  /** Returns the step's expression as it is written. */
-  static String text(ExpressionNode step) {
-    ExpressionDefinition value = step.getExpression();
-    return value == null || value.getExpression() == null ? "" : value.getExpression().strip();
-  }
-
   /** The expression stays as it is written, for Hawtio, and delegates to its template. */
   private void escape(ExpressionNode step, Function<String, UnaryOperator<String>> escaper) {
-    String text = text(step);
+    String text = Steps.text(step);
     String language = text.isEmpty() ? "" : step.getExpression().getLanguage();
     if (step.getExpression() instanceof TypedExpressionDefinition typed
         && typed.getResultTypeName() != null
@@ -92,7 +77,7 @@ final class RequestValues {
       step.getExpression()
           .setExpressionType(
               new Template(camel, "${%s.%s}".formatted(language, text), escaper, encoded));
-    } else if (language.equals("simple") && StepCheck.constant(step.getExpression()) == null) {
+    } else if (language.equals("simple") && Steps.constant(step.getExpression()) == null) {
       step.getExpression().setExpressionType(new Template(camel, text, escaper, encoded));
     }
   }

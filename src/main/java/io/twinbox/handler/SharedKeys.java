@@ -1,7 +1,6 @@
 package io.twinbox.handler;
 
 import io.twinbox.errors.Finding;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +64,7 @@ final class SharedKeys {
       if (step instanceof ToDefinition to) {
         used = send(step, to.getUri(), used);
       } else if (step instanceof EnrichDefinition enrich) {
-        used = send(step, RequestValues.text(enrich), used);
+        used = send(step, Steps.text(enrich), used);
       } else if (step instanceof ChoiceDefinition choice) {
         used = choose(choice, used);
       } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
@@ -75,29 +74,26 @@ final class SharedKeys {
         used |= walk(step.getOutputs(), false);
       } else {
         used = walk(step.getOutputs(), used && !setsKey(step));
-        RequestValues.headers(step).forEach(this::noteMethod);
+        Steps.headers(step).forEach(this::noteMethod);
       }
     }
     return used;
   }
 
   private boolean choose(ChoiceDefinition choice, boolean used) {
-    List<List<ProcessorDefinition<?>>> branches = new ArrayList<>();
-    choice.getWhenClauses().forEach(when -> branches.add(when.getOutputs()));
-    branches.add(choice.getOtherwise() == null ? List.of() : choice.getOtherwise().getOutputs());
-    return branches.stream().map(steps -> walk(steps, used)).toList().contains(true);
+    // Each branch is walked, for its warnings.
+    return Steps.branches(choice).stream().map(steps -> walk(steps, used)).toList().contains(true);
   }
 
   private static boolean setsKey(ProcessorDefinition<?> step) {
-    return step instanceof ExpressionNode node && SETS_KEY.matcher(RequestValues.text(node)).find()
-        || RequestValues.headers(step).stream()
-            .anyMatch(
-                header -> SETS_KEY.matcher(header.getName() + RequestValues.text(header)).find());
+    return step instanceof ExpressionNode node && SETS_KEY.matcher(Steps.text(node)).find()
+        || Steps.headers(step).stream()
+            .anyMatch(header -> SETS_KEY.matcher(header.getName() + Steps.text(header)).find());
   }
 
   private void noteMethod(SetHeaderDefinition header) {
     if ("CamelHttpMethod".equalsIgnoreCase(header.getName())) {
-      method = RequestValues.text(header);
+      method = Steps.text(header);
     } else if ("CamelHttpQuery".equalsIgnoreCase(header.getName()) && method == null) {
       method = "GET";
     }

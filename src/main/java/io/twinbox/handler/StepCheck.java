@@ -22,7 +22,6 @@ import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.UnmarshalDefinition;
 import org.apache.camel.model.WhenDefinition;
-import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.util.StringHelper;
 
 /** Checks which steps a handler uses, and sets the options with which they let errors through. */
@@ -110,7 +109,7 @@ final class StepCheck {
     } else if (step instanceof ToDefinition to) {
       endpoints.check(to, to.getUri());
     } else if (step instanceof EnrichDefinition enrich) {
-      String uri = constant(enrich.getExpression());
+      String uri = Steps.constant(enrich.getExpression());
       if (uri == null) {
         findings.add(refused(step, "toD"));
       } else {
@@ -150,16 +149,6 @@ final class StepCheck {
     } else if (step instanceof LoopDefinition loop) {
       loop.setBreakOnShutdown("false");
     }
-  }
-
-  /** Returns the expression's text, or null if it depends on the message. */
-  static String constant(ExpressionDefinition expression) {
-    String text = expression.getExpression();
-    return switch (expression.getLanguage()) {
-      case "constant" -> text;
-      case "simple" -> text.matches("(?s).*\\$(simple)?\\{.*") ? null : text;
-      default -> null;
-    };
   }
 
   static Finding refused(LineNumberAware step, String name) {

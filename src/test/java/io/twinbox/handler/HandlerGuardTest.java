@@ -358,4 +358,48 @@ class HandlerGuardTest {
     assertThat(checkSteps("- to: sql:file:{{twinbox.topic-dir}}/post.sql"))
         .isEqualTo("post.sql:1: this file is saved as UTF-16. Save the file as UTF-8.");
   }
+
+  @Test
+  void aStatementThatIsSetInAnotherBranchDoesNotProtectAStep() throws Exception {
+    assertThat(
+            checkSteps(
+                """
+                - choice:
+                    when:
+                      - simple: ${header.a} == 1
+                        steps:
+                          - setBody: {constant: SELECT 1}
+                    otherwise:
+                      steps:
+                        - to: jdbc:dataSource
+                - multicast:
+                    steps:
+                      - setBody: {constant: SELECT 1}
+                      - to: jdbc:dataSource
+                """))
+        .matches(
+            "(?s)handle.camel.yaml:11: this step runs the body as SQL.*:15: this step runs the body.*");
+  }
+
+  @Test
+  void aQueryInOneBranchDoesNotMakeAGetOfTheRequestInAnother() throws Exception {
+    Files.writeString(
+        topicDir.resolve("call.camel.yaml"),
+        """
+        - from:
+            uri: direct:call
+            steps:
+              - choice:
+                  when:
+                    - simple: ${header.a} == 1
+                      steps:
+                        - setHeader: {name: CamelHttpQuery, constant: a=1}
+                        - to: http://127.0.0.1/charges?httpMethod=GET
+                  otherwise:
+                    steps:
+                      - to: http://127.0.0.1/charges
+        """);
+
+    assertThat(checkSteps("- log: x")).isEmpty();
+  }
 }

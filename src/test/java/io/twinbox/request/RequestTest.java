@@ -517,4 +517,22 @@ class RequestTest extends CallRouteFixture {
         .containsExactly("this request does not get the CamelHttpPath of the one before it");
     assertThat(load(path + put + path + put)).isEmpty();
   }
+
+  @Test
+  void requestsInDifferentBranchesAreNotCompared() {
+    assertThat(
+            load(
+                """
+                - choice:
+                    when:
+                      - simple: ${header.type} == 'refund'
+                        steps:
+                          - setHeader: {name: CamelHttpPath, constant: /refunds}
+                          - to: PROVIDER/charges
+                    otherwise:
+                      steps:
+                        - to: PROVIDER/charges
+                """))
+        .isEmpty();
+  }
 }

@@ -1,0 +1,65 @@
+package io.twinbox.handler;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.camel.model.ChoiceDefinition;
+import org.apache.camel.model.ExpressionNode;
+import org.apache.camel.model.MulticastDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.SetHeadersDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+
+/** Reads the steps of a route as they are written. */
+final class Steps {
+
+  private Steps() {}
+
+  /** Returns the headers that a step sets. */
+  static List<SetHeaderDefinition> headers(ProcessorDefinition<?> step) {
+    if (step instanceof SetHeadersDefinition several) {
+      return several.getHeaders();
+    }
+    return step instanceof SetHeaderDefinition header ? List.of(header) : List.of();
+  }
+
+  /** Returns the step's expression as it is written. */
+  static String text(ExpressionNode step) {
+    ExpressionDefinition value = step.getExpression();
+    return value == null || value.getExpression() == null ? "" : value.getExpression().strip();
+  }
+
+  /** Returns the expression's text, or null if it depends on the message. */
+  static String constant(ExpressionDefinition expression) {
+    String text = expression.getExpression();
+    return switch (expression.getLanguage()) {
+      case "constant" -> text;
+      case "simple" -> text.matches("(?s).*\\$(simple)?\\{.*") ? null : text;
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns the steps that run before and after this one at its level, including itself. Camel's
+   * list of siblings also has those in other branches.
+   */
+  static List<ProcessorDefinition<?>> sequence(ProcessorDefinition<?> step) {
+    if (step.getParent() instanceof ChoiceDefinition choice) {
+      return branches(choice).stream()
+          .filter(steps -> steps.contains(step))
+          .findAny()
+          .orElseThrow();
+    }
+    return step.getParent() instanceof MulticastDefinition
+        ? List.of(step)
+        : step.getParent().getOutputs();
+  }
+
+  /** The last one is {@code otherwise}, which is empty if the choice has none. */
+  static List<List<ProcessorDefinition<?>>> branches(ChoiceDefinition choice) {
+    List<List<ProcessorDefinition<?>>> branches = new ArrayList<>();
+    choice.getWhenClauses().forEach(when -> branches.add(when.getOutputs()));
+    branches.add(choice.getOtherwise() == null ? List.of() : choice.getOtherwise().getOutputs());
+    return branches;
+  }
+}
