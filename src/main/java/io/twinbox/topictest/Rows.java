@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Rows as values by column, written so that different values never look the same. The fields of a
@@ -143,7 +144,7 @@ final class Rows {
       Integer[] owners,
       Set<Integer> tried) {
     for (int i = 0; i < found.size(); i++) {
-      if (found.get(i).entrySet().containsAll(expected.get(row).entrySet())
+      if (differing(expected.get(row), found.get(i)).findAny().isEmpty()
           && tried.add(i)
           && (owners[i] == null || match(owners[i], expected, found, owners, tried))) {
         owners[i] = row;
@@ -163,13 +164,20 @@ final class Rows {
     return Maps.filterEntries(wanted, found.entrySet()::contains);
   }
 
+  /**
+   * Returns the names of the columns that differ. A wanted null means that the column is absent.
+   */
+  private static Stream<String> differing(Map<String, String> wanted, Map<String, String> found) {
+    return wanted.keySet().stream()
+        .filter(name -> !Objects.equals(wanted.get(name), found.get(name)));
+  }
+
   private static String difference(Map<String, String> wanted, Map<String, String> found) {
     if (found == null) {
       return " %s is missing".formatted(text(wanted));
     }
     Map<String, String> same = same(wanted, found);
-    return wanted.keySet().stream()
-        .filter(name -> !same.containsKey(name))
+    return differing(wanted, found)
         .map(name -> "%s is %s instead of %s".formatted(name, at(found, name), at(wanted, name)))
         .collect(Collectors.joining(", ", same.isEmpty() ? ": " : " " + text(same) + ": ", ""));
   }

@@ -646,4 +646,31 @@ class TestCommandTest {
     assertThat(run("test", edited.toString())).isEqualTo(1);
     assertThat(out.toString()).contains("topic.properties:2: topic.name is set twice");
   }
+
+  @Test
+  void aRehearsalListsOnlyTheRowsThatDiffer() throws IOException {
+    databaseUrl = TwinboxTest.createDatabase();
+    new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
+        .execute(
+            """
+            CREATE TABLE note (content jsonb);
+            SELECT outbox_put('orders', '{}')
+            """);
+    String insert = "INSERT INTO note VALUES ('{\"kept\": 1}'), ('{\"edited\": %d}')";
+    file("reserve.sql", insert.formatted(1));
+    Path edited = Files.createDirectory(topic.resolve("edited"));
+    for (String name : List.of("topic.properties", "handle.camel.yaml")) {
+      Files.copy(topic.resolve(name), edited.resolve(name));
+    }
+    Files.writeString(edited.resolve("reserve.sql"), insert.formatted(2));
+
+    assertThat(run("rehearse", edited.toString())).isEqualTo(1);
+
+    assertThat(out.toString().replaceAll("[0-9a-f]{8}-[0-9a-f-]{27}", "ID"))
+        .isEqualTo(
+            """
+            ID: note: content.edited is 2 instead of 1
+            1 of 1 events have another effect
+            """);
+  }
 }
