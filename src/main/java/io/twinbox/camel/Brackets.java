@@ -14,7 +14,7 @@ public final class Brackets {
 
   /** Only while a topic is checked: a running handler may never reach the step. */
   public static void requirePairs(CamelContext camel, String text) {
-    if (text == null || camel.getGlobalOption(StrictMode.OPTION) == null) {
+    if (text == null || !StrictMode.isOn(camel)) {
       return;
     }
     Matcher field = FIELD.matcher(text);

@@ -52,7 +52,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   /** Only while a topic is checked: a running handler may have nothing but whole numbers. */
   private void requireDecimals(String text) {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);
-    if (getCamelContext().getGlobalOption(StrictMode.OPTION) != null && inexact.find()) {
+    if (StrictMode.isOn(getCamelContext()) && inexact.find()) {
       throw new IllegalArgumentException(
           "`%s` would take 100.75 for 100. Calculate in SQL, and compare in a `choice`"
               .formatted(inexact.group(1)));

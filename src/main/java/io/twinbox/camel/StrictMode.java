@@ -1,10 +1,19 @@
 package io.twinbox.camel;
 
+import org.apache.camel.CamelContext;
+
 /** Makes a Camel context also report what fails only with some messages. The command check does. */
 public final class StrictMode {
 
-  /** The name of the context's global option. */
-  public static final String OPTION = "twinbox.strict";
+  private static final String OPTION = "twinbox.strict";
 
   private StrictMode() {}
+
+  public static void turnOn(CamelContext camel) {
+    camel.getGlobalOptions().put(OPTION, "");
+  }
+
+  public static boolean isOn(CamelContext camel) {
+    return camel.getGlobalOption(OPTION) != null;
+  }
 }

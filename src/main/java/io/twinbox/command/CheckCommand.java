@@ -10,7 +10,6 @@ import io.twinbox.topictest.GivenRows;
 import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -96,14 +95,14 @@ final class CheckCommand implements Callable<Integer> {
     if (!Folders.tables(folder).isEmpty()) {
       return TopicTests.checkWithTables(folder, local.postgres(), warnings);
     }
-    if (Files.exists(folder.resolve("handle.camel.yaml"))) {
+    if (Folders.hasHandler(folder)) {
       notChecked(folder, "the handler's SQL", "there is no " + Folders.TABLES);
     }
     return TopicCheck.check(folder, null, warnings);
   }
 
   private void checkQuery(Path folder) throws IOException, InterruptedException {
-    if (!Files.exists(folder.resolve("query.sql"))) {
+    if (!Folders.hasQuery(folder)) {
       return;
     }
     if (Folders.list(folder, "*.schema.json").isEmpty()) {

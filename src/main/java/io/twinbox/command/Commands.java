@@ -93,10 +93,6 @@ public final class Commands {
     }
   }
 
-  static CommandLine line(Environment environment, Consumer<String[]> application) {
-    return line(environment, application, null);
-  }
-
   static CommandLine line(
       Environment environment, Consumer<String[]> application, LocalBackends local) {
     CommandLine line = new CommandLine(new Commands());

@@ -8,7 +8,6 @@ import io.twinbox.files.Folders;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.SourceRows;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -80,7 +79,7 @@ final class HistoryCommand implements Callable<Integer> {
           "--from must be at least 7 days ago. The subscription may hold events of that time, which would arrive after later ones");
     }
     Path folder = copy.consumersFolder(environment);
-    boolean calls = Files.exists(folder.resolve("call.camel.yaml"));
+    boolean calls = Folders.hasCall(folder);
     MapSqlParameterSource parameters =
         copy.parameters(environment)
             .addValue("from", Objects.toString(from, "-infinity"), Types.OTHER)
@@ -98,7 +97,7 @@ final class HistoryCommand implements Callable<Integer> {
       // BigQuery may take long.
       inbox.rollback();
       Path queryDir = Folders.withQuery(folder);
-      if (counts.missing() > 0 && Files.exists(queryDir.resolve("query.sql"))) {
+      if (counts.missing() > 0 && Folders.hasQuery(queryDir)) {
         history.forgetList();
         readBigQuery(history, queryDir, queryDir.equals(folder));
         counts = history.list();

@@ -2,8 +2,8 @@ package io.twinbox.command;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
+import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -60,12 +60,12 @@ final class InboxCopy {
       throw new IllegalArgumentException(
           "TOPIC_NAME and TWINBOX_CONSUMER must be set. Run this in the consumer's folder, or set TWINBOX_TOPIC_DIR to it.");
     }
-    if (!Files.exists(folder.resolve("handle.camel.yaml"))) {
+    if (!Folders.hasHandler(folder)) {
       throw new IllegalArgumentException(
           "%s has no handle.camel.yaml. Set TWINBOX_TOPIC_DIR to the consumer's folder."
               .formatted(folder));
     }
-    if (!named.equals(consumer) && !Files.exists(folder.resolve("call.camel.yaml"))) {
+    if (!named.equals(consumer) && !Folders.hasCall(folder)) {
       spec.commandLine()
           .getErr()
           .printf(

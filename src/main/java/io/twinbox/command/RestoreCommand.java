@@ -1,8 +1,8 @@
 package io.twinbox.command;
 
 import io.twinbox.database.SqlResources;
+import io.twinbox.files.Folders;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -82,7 +82,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws SQLException, IOException {
     requireTimes();
-    boolean calls = Files.exists(copy.consumersFolder(environment).resolve("call.camel.yaml"));
+    boolean calls = Folders.hasCall(copy.consumersFolder(environment));
     Databases databases = new Databases(environment);
     Instant since = from == null ? backup.minus(PUB_SUB_RETENTION) : from;
     MapSqlParameterSource parameters = parameters(since);

@@ -113,7 +113,7 @@ final class TestCommand implements Callable<Integer> {
     Map<Path, List<Result>> all = new LinkedHashMap<>();
     for (Path folder : folders) {
       List<Result> results = run(folder, server);
-      if (results.isEmpty() && !Files.exists(folder.resolve("handle.camel.yaml"))) {
+      if (results.isEmpty() && !Folders.hasHandler(folder)) {
         continue;
       }
       all.put(folder, results);
@@ -138,7 +138,7 @@ final class TestCommand implements Callable<Integer> {
   }
 
   private List<Result> run(Path folder, DataSource server) throws Exception {
-    boolean hasQuery = Files.exists(Folders.withQuery(folder).resolve("query.sql"));
+    boolean hasQuery = Folders.hasQuery(Folders.withQuery(folder));
     try {
       return TopicTests.run(
           folder, server, local != null && hasQuery ? local.bigQuery() : Map.of());

@@ -123,6 +123,6 @@ public final class BindingCheck {
             text.getLocation().getLine() + 1,
             problem,
             remedy)
-        : new Finding("", 0, problem, remedy);
+        : new Finding(problem, remedy);
   }
 }

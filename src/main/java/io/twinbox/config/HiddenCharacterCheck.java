@@ -77,8 +77,6 @@ final class HiddenCharacterCheck {
     String correct = "Set it to `%s`.".formatted(clean(value));
     return Optional.of(
         new Finding(
-            "",
-            0,
             SettingNames.variable(name) + " " + problem,
             IDENTITIES.contains(name) && !isPath(name, value)
                 ? "If events are stored under this name, keep it exactly: write `%s` in topic.properties and remove the variable. Otherwise: %s"

@@ -32,7 +32,7 @@ public final class ProjectCheck {
                 "Correct the name, or move the folder."));
       }
       String subscription = setting(dir, "subscription.name");
-      if (!subscription.isEmpty() && isConsumer(dir)) {
+      if (!subscription.isEmpty() && Folders.hasHandler(dir)) {
         Path first =
             subscribers.putIfAbsent(
                 List.of(setting(dir, "google.cloud.project"), subscription), dir);
@@ -55,7 +55,7 @@ public final class ProjectCheck {
     List<Finding> findings = new ArrayList<>();
     Map<String, Path> consumers = new HashMap<>();
     for (Path dir : folders) {
-      String name = isConsumer(dir) ? setting(dir, "twinbox.consumer") : "";
+      String name = Folders.hasHandler(dir) ? setting(dir, "twinbox.consumer") : "";
       Path first = name.isEmpty() ? null : consumers.putIfAbsent(name, dir);
       if (first != null) {
         findings.add(
@@ -68,10 +68,6 @@ public final class ProjectCheck {
       }
     }
     return findings;
-  }
-
-  private static boolean isConsumer(Path dir) {
-    return Files.exists(dir.resolve("handle.camel.yaml"));
   }
 
   /** Returns a value of the folder's file. It is empty if only a deployment can tell. */

@@ -70,18 +70,19 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
     List<Finding> findings = new ArrayList<>(check(environment));
     List<String> routeSets = TwinboxProperties.routeSets(environment);
     if (routeSets.isEmpty() && !"only".equals(setting("twinbox.migrations"))) {
-      findings.add(finding("TWINBOX_ROUTES is not set", CHOICE));
+      findings.add(new Finding("TWINBOX_ROUTES is not set", CHOICE));
     }
     for (String set : routeSets) {
       if (!REQUIRED.containsKey(set)) {
-        findings.add(finding("Unknown route set `%s` in TWINBOX_ROUTES".formatted(set), CHOICE));
+        findings.add(
+            new Finding("Unknown route set `%s` in TWINBOX_ROUTES".formatted(set), CHOICE));
       }
     }
     if (routeSets.contains("produce")
         && routeSets.size() > 1
         && setting("twinbox.produce.interval").isBlank()) {
       findings.add(
-          finding(
+          new Finding(
               "TWINBOX_ROUTES combines produce with other route sets, but without an interval"
                   + " produce runs once and stops the process",
               "Set TWINBOX_PRODUCE_INTERVAL, such as 15m, or run produce in a process of its"
@@ -96,7 +97,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
             .toList();
     if (!missing.isEmpty()) {
       findings.add(
-          finding(
+          new Finding(
               missing.stream()
                   .map(SettingNames::variable)
                   .collect(Collectors.joining(", ", "Required settings are missing: ", "")),
@@ -105,7 +106,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
     }
     if (!Files.isDirectory(Path.of(setting("twinbox.topic-dir")))) {
       findings.add(
-          finding(
+          new Finding(
               "The topic's folder `%s` does not exist".formatted(setting("twinbox.topic-dir")),
               "Set TWINBOX_TOPIC_DIR to a folder such as topics/invoices."));
     }
@@ -132,17 +133,13 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
     }
   }
 
-  private static Finding finding(String problem, String remedy) {
-    return new Finding("", 0, problem, remedy);
-  }
-
   /** The URL may carry a password, and the driver shows whole what it cannot read. */
   private void checkDatabase(List<Finding> findings) {
     String url = setting("spring.datasource.url");
     if (!url.isBlank()
         && (!JDBC_URL.matcher(url).matches() || Driver.parseURL(url, new Properties()) == null)) {
       findings.add(
-          finding(
+          new Finding(
               "SPRING_DATASOURCE_URL is not a valid PostgreSQL URL",
               "Write jdbc:postgresql://HOST:5432/DATABASE, without user and password."));
     }
@@ -157,7 +154,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
         GoogleCredentials.getApplicationDefault();
       } catch (IOException e) {
         findings.add(
-            finding(
+            new Finding(
                 "No Google credentials were found",
                 "On GKE, bind the pod's service account; elsewhere, set"
                     + " GOOGLE_APPLICATION_CREDENTIALS to a key file."));

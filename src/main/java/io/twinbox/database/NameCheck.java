@@ -52,8 +52,6 @@ class NameCheck {
 
   private static Finding finding(Name name, String known) {
     return new Finding(
-        "",
-        0,
         "%s is %s, but %s has used %s so far. Known events would look new, and take effect again"
             .formatted(name.setting, name.value, name.usedBy, known),
         "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. If the change is meant, read docs/add-a-topic.md#change-a-name, and run `accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes`."

@@ -18,6 +18,10 @@ public record Finding(String file, int line, String problem, String remedy) {
     problem = problem.replaceFirst("\\.$", "");
   }
 
+  public Finding(String problem, String remedy) {
+    this("", 0, problem, remedy);
+  }
+
   public static Finding at(LineNumberAware step, String problem, String remedy) {
     return new Finding(step.getLocation(), step.getLineNumber(), problem, remedy);
   }

@@ -22,7 +22,7 @@ public class StartupException extends RuntimeException {
    * @param remedy what to do, as a sentence
    */
   public StartupException(String problem, String remedy) {
-    this(new Finding("", 0, problem, remedy));
+    this(new Finding(problem, remedy));
   }
 
   public List<Finding> findings() {

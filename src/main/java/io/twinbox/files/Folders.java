@@ -44,6 +44,18 @@ public final class Folders {
             .flatMap(Folders::in));
   }
 
+  public static boolean hasHandler(Path dir) {
+    return Files.exists(dir.resolve("handle.camel.yaml"));
+  }
+
+  public static boolean hasCall(Path dir) {
+    return Files.exists(dir.resolve("call.camel.yaml"));
+  }
+
+  public static boolean hasQuery(Path dir) {
+    return Files.exists(dir.resolve("query.sql"));
+  }
+
   private static boolean hasOwnFiles(Path dir) {
     return !list(dir, OWN_FILES).isEmpty();
   }
@@ -65,9 +77,7 @@ public final class Folders {
 
   /** Returns the folder with the query for this one's events: itself, or else its topic's. */
   public static Path withQuery(Path dir) {
-    boolean isAbove =
-        !Files.exists(dir.resolve("query.sql")) && Files.exists(above(dir).resolve("query.sql"));
-    return isAbove ? above(dir) : dir;
+    return !hasQuery(dir) && hasQuery(above(dir)) ? above(dir) : dir;
   }
 
   /**

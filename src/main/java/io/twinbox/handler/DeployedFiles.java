@@ -1,8 +1,8 @@
 package io.twinbox.handler;
 
 import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -23,7 +21,7 @@ final class DeployedFiles {
 
   private DeployedFiles() {}
 
-  static List<Finding> check(Path topicDir) throws IOException {
+  static List<Finding> check(Path topicDir) {
     Path kustomization = topicDir.resolve("kustomization.yaml");
     if (!Files.exists(kustomization)) {
       return List.of();
@@ -67,7 +65,7 @@ final class DeployedFiles {
   }
 
   /** The files with names that Twinbox reads, and those that the routes mention. */
-  private static Set<String> needed(Path topicDir) throws IOException {
+  private static List<String> needed(Path topicDir) {
     StringBuilder routes = new StringBuilder();
     for (RouteFile kind : RouteFile.values()) {
       Path file = topicDir.resolve(kind.fileName);
@@ -75,17 +73,15 @@ final class DeployedFiles {
         routes.append(TopicFile.read(file));
       }
     }
-    try (Stream<Path> files = Files.list(topicDir)) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(file -> file.getFileName().toString())
-          .filter(
-              name ->
-                  NEEDED.contains(name)
-                      || name.matches(".+\\.(operation|metric)\\.sql")
-                      || routes.indexOf("/" + name) >= 0)
-          .collect(Collectors.toCollection(TreeSet::new));
-    }
+    return Folders.list(topicDir, "*").stream()
+        .filter(Files::isRegularFile)
+        .map(Folders::name)
+        .filter(
+            name ->
+                NEEDED.contains(name)
+                    || name.matches(".+\\.(operation|metric)\\.sql")
+                    || routes.indexOf("/" + name) >= 0)
+        .toList();
   }
 
   private static Finding finding(

@@ -75,7 +75,7 @@ record EndpointCheck(
       return;
     }
     if (component.startsWith("http")
-        && camel.getGlobalOption(StrictMode.OPTION) != null
+        && StrictMode.isOn(camel)
         && !uri.contains("httpMethod=")
         && Steps.sequence(step).stream()
             .anyMatch(

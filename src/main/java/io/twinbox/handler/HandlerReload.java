@@ -3,10 +3,10 @@ package io.twinbox.handler;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,15 +99,13 @@ class HandlerReload implements CamelContextConfiguration {
   /** Returns the handler's and the statements' bytes, or nothing if a file is empty. */
   private String read() throws IOException {
     StringBuilder all = new StringBuilder();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(topicDir, "*.{camel.yaml,sql}")) {
-      for (Path file : files) {
-        // Whatever its encoding: the check reports it.
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        if (text.isBlank()) {
-          return "";
-        }
-        all.append(text);
+    for (Path file : Folders.list(topicDir, "*.{camel.yaml,sql}")) {
+      // Whatever its encoding: the check reports it.
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      if (text.isBlank()) {
+        return "";
       }
+      all.append(text);
     }
     return all.toString();
   }

@@ -2,6 +2,7 @@ package io.twinbox.handler;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.errors.SqlState;
 import io.twinbox.parameters.SqlParameterBinder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -39,7 +40,6 @@ public final class LookupStep implements Processor {
     String read(String name, ConnectionCallback<String> query) throws Exception;
   }
 
-  private static final String READ_ONLY_TRANSACTION = "25006";
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
@@ -87,7 +87,7 @@ public final class LookupStep implements Processor {
       }
       return json.toString();
     } catch (SQLException e) {
-      if (READ_ONLY_TRANSACTION.equals(e.getSQLState())) {
+      if (SqlState.isReadOnly(e)) {
         // Without its cause, which would count as a failover and be retried forever.
         throw new IllegalStateException(
             e.getMessage().lines().findFirst().orElse("")

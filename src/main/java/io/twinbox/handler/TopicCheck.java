@@ -7,11 +7,10 @@ import io.twinbox.config.TopicCamel;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.produce.TopicQuery;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.spi.Registry;
@@ -36,8 +34,7 @@ public final class TopicCheck {
   private TopicCheck() {}
 
   /** Checks a topic, and ignores warnings. */
-  public static List<Finding> check(Path topicDir, DataSource database)
-      throws SQLException, IOException {
+  public static List<Finding> check(Path topicDir, DataSource database) throws SQLException {
     return check(topicDir, database, warning -> {});
   }
 
@@ -48,12 +45,11 @@ public final class TopicCheck {
    * @param warnings gets what is probably a mistake, but may be right
    */
   public static List<Finding> check(Path topicDir, DataSource database, Consumer<Finding> warnings)
-      throws SQLException, IOException {
+      throws SQLException {
     ConfigurableEnvironment environment = TopicSettings.read(topicDir, Map.of());
     List<Finding> findings = new ArrayList<>(SettingsCheck.check(environment));
     findings.addAll(BindingCheck.check(environment));
-    if (Stream.of(RouteFile.values())
-        .anyMatch(kind -> Files.exists(topicDir.resolve(kind.fileName)))) {
+    if (Folders.hasHandler(topicDir) || Folders.hasCall(topicDir)) {
       findings.addAll(checkHandler(topicDir, environment, null, database, warnings));
     }
     findings.addAll(MisnamedFiles.in(topicDir));
@@ -73,12 +69,10 @@ public final class TopicCheck {
 
   /** Checks the operations and metrics, and has the database parse their statements. */
   private static List<Finding> checkSqlFiles(Path topicDir, DataSource database)
-      throws SQLException, IOException {
+      throws SQLException {
     List<Finding> findings = new ArrayList<>();
-    try (DirectoryStream<Path> files =
-            Files.newDirectoryStream(topicDir, "*.{operation,metric}.sql");
-        Connection connection = database == null ? null : database.getConnection()) {
-      for (Path path : files) {
+    try (Connection connection = database == null ? null : database.getConnection()) {
+      for (Path path : Folders.list(topicDir, "*.{operation,metric}.sql")) {
         SqlFile file = SqlFile.read(path);
         if (file.mistake() != null) {
           findings.add(file.mistake());
@@ -113,7 +107,7 @@ public final class TopicCheck {
                 ? TopicCamel.create(settings, dataSource)
                 : TopicCamel.create(settings, beans)) {
       if (beans == null) {
-        camel.getGlobalOptions().put(StrictMode.OPTION, "");
+        StrictMode.turnOn(camel);
       }
       camel.setAutoStartup(false);
       RouteLoader.loadHandler(camel, topicDir, dataSource, connection).forEach(warnings);

@@ -5,7 +5,6 @@ import io.twinbox.config.ConditionalOnRouteSet;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Message;
 import org.apache.camel.ProducerTemplate;
@@ -19,11 +18,9 @@ public class RequestRunner {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final CamelContext camel;
   private final ProducerTemplate routes;
 
-  public RequestRunner(CamelContext camel, ProducerTemplate routes) {
-    this.camel = camel;
+  public RequestRunner(ProducerTemplate routes) {
     this.routes = routes;
   }
 
@@ -33,7 +30,7 @@ public class RequestRunner {
    * @param fill copies the message into that of the route
    */
   public String run(Consumer<Message> fill, RequestSequence call) {
-    Exchange exchange = new DefaultExchange(camel);
+    Exchange exchange = new DefaultExchange(routes.getCamelContext());
     fill.accept(exchange.getMessage());
     call.begin(exchange);
     routes.send("direct:call", exchange);

@@ -6,7 +6,6 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
 import io.twinbox.operate.SqlOperations;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,6 @@ public final class Rehearsal {
 
   private final HandlerRunner today;
   private final HandlerRunner edited;
-  private final boolean calls;
 
   /** Examples of events that say nothing about the edit, by the reason. */
   private final Map<String, List<String>> skipped = new TreeMap<>();
@@ -48,10 +46,9 @@ public final class Rehearsal {
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
 
-  private Rehearsal(HandlerRunner today, HandlerRunner edited, boolean calls) {
+  private Rehearsal(HandlerRunner today, HandlerRunner edited) {
     this.today = today;
     this.edited = edited;
-    this.calls = calls;
   }
 
   /** Prints the differences, and returns whether there are any. */
@@ -67,8 +64,7 @@ public final class Rehearsal {
       List<Map<String, Object>> events =
           database.jdbc.queryForList(
               LAST_EVENTS, SqlOperations.settings(settings).addValue("last", last));
-      Rehearsal rehearsal =
-          new Rehearsal(today, edited, Files.exists(editedTopic.resolve("call.camel.yaml")));
+      Rehearsal rehearsal = new Rehearsal(today, edited);
       rehearsal.tryDeadLetters(
           database.jdbc.queryForList(
               DEAD_LETTERS,
@@ -104,24 +100,22 @@ public final class Rehearsal {
     int passed = 0;
     for (Map<String, Object> letter : letters) {
       String response = (String) letter.get("response");
-      String reason = "Not tried, because the response to their call is not stored";
-      String detail = "";
-      try {
-        if (!calls || response != null) {
-          passed +=
-              edited.database.undo(
-                  () -> {
-                    edited.apply(letter, response);
-                    return 1;
-                  });
-          continue;
-        }
-      } catch (IllegalStateException e) {
-        reason =
-            SqlState.isTransient(e) ? "Not tried, because others use their rows" : "Still rejected";
-        detail = ": " + e.getMessage();
+      if (edited.makesCalls() && response == null) {
+        note(others, "Not tried, because the response to their call is not stored", letter, "");
+        continue;
       }
-      others.computeIfAbsent(reason, r -> new ArrayList<>()).add(letter.get("id") + detail);
+      try {
+        edited.database.undo(
+            () -> {
+              edited.apply(letter, response);
+              return null;
+            });
+        passed++;
+      } catch (IllegalStateException e) {
+        String reason =
+            SqlState.isTransient(e) ? "Not tried, because others use their rows" : "Still rejected";
+        note(others, reason, letter, ": " + e.getMessage());
+      }
     }
     long untried = (Long) letters.get(0).get("out_of") - letters.size();
     out.accept(
@@ -140,7 +134,7 @@ public final class Rehearsal {
   }
 
   private List<String> compare(Map<String, Object> event) {
-    if (calls && event.get("response") == null) {
+    if (edited.makesCalls() && event.get("response") == null) {
       return skip("Skipped, because the response to their call is not stored", event, "");
     }
     Effect before;
@@ -182,8 +176,13 @@ public final class Rehearsal {
   }
 
   private List<String> skip(String reason, Map<String, Object> event, String detail) {
-    skipped.computeIfAbsent(reason, r -> new ArrayList<>()).add(event.get("id") + detail);
+    note(skipped, reason, event, detail);
     return List.of();
+  }
+
+  private static void note(
+      Map<String, List<String>> reasons, String reason, Map<String, Object> event, String detail) {
+    reasons.computeIfAbsent(reason, r -> new ArrayList<>()).add(event.get("id") + detail);
   }
 
   /** Applies an event twice, and leaves out what is new each time, such as the time of day. */

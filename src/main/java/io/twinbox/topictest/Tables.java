@@ -1,8 +1,8 @@
 package io.twinbox.topictest;
 
 import io.twinbox.database.SqlResources;
+import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
 import io.twinbox.operate.SqlOperations;
 import java.io.IOException;
@@ -71,8 +71,7 @@ public final class Tables {
           e.getMostSpecificCause() instanceof PSQLException refused
               ? refused.getServerErrorMessage()
               : null;
-      int line =
-          new SqlText(sql).line(error == null ? 0 : Math.max(0, error.getInternalPosition() - 1));
+      int line = error == null ? 1 : Finding.line(sql, error.getInternalPosition() - 1);
       throw new IllegalArgumentException(
           "%s:%d: %s".formatted(file, line, SqlOperations.message(e)), e);
     }

@@ -6,6 +6,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.request.BodyEncoder;
 import io.twinbox.topictest.TestedCall.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -286,7 +287,7 @@ final class TestCase {
       Map<String, Object> request =
           new LinkedHashMap<>(file.map(part, "method", "path", "headers", "body", "form"));
       headers.addAll(file.map(request.get("headers")).keySet());
-      Map<String, String> form = Request.fields(file.map(request.get("form")));
+      Map<String, String> form = BodyEncoder.fields(file.map(request.get("form")));
       fields.addAll(form.keySet());
       request.put("form", form);
       wanted.add(request(request));

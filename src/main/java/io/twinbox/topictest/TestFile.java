@@ -1,14 +1,13 @@
 package io.twinbox.topictest;
 
+import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -89,18 +88,15 @@ final class TestFile extends StandardConstructor {
   }
 
   /** Includes the files of subfolders, unless these are topics of their own. */
-  private static List<Path> visibleFiles(Path folder, int depth) throws IOException {
+  private static List<Path> visibleFiles(Path folder, int depth) {
     List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "[!.]*")) {
-      for (Path entry : entries) {
-        if (!Files.isDirectory(entry)) {
-          files.add(entry);
-        } else if (depth > 1 && !Files.exists(entry.resolve("handle.camel.yaml"))) {
-          files.addAll(visibleFiles(entry, depth - 1));
-        }
+    for (Path entry : Folders.list(folder, "[!.]*")) {
+      if (!Files.isDirectory(entry)) {
+        files.add(entry);
+      } else if (depth > 1 && !Folders.hasHandler(entry)) {
+        files.addAll(visibleFiles(entry, depth - 1));
       }
     }
-    Collections.sort(files);
     return files;
   }
 

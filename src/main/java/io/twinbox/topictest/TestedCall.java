@@ -65,11 +65,6 @@ final class TestedCall {
           "form",
           form);
     }
-
-    /** Returns a test's form with its nested fields named as they are sent. */
-    static Map<String, String> fields(Map<String, Object> form) {
-      return BodyEncoder.fields(form);
-    }
   }
 
   private static final Pattern SETTING = Pattern.compile("\\$\\{properties:([\\w.-]+)}");
@@ -125,7 +120,7 @@ final class TestedCall {
     requests = received;
     camel.getPropertiesComponent().setLocalProperties(secrets);
     try {
-      return new RequestRunner(camel, camel.createProducerTemplate())
+      return new RequestRunner(camel.createProducerTemplate())
           .run(request -> Messages.copy(message, request), new RequestSequence(key, false, tables));
     } finally {
       camel.getPropertiesComponent().setLocalProperties(null);

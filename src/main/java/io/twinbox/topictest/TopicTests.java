@@ -2,9 +2,9 @@ package io.twinbox.topictest;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
 import io.twinbox.handler.TopicCheck;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class TopicTests {
       file.tests().forEach(test -> tests.add(new TestCase(file, test, settings)));
     }
     List<Result> results = new ArrayList<>();
-    if (tests.isEmpty() && !Files.exists(topicDir.resolve("handle.camel.yaml"))) {
+    if (tests.isEmpty() && !Folders.hasHandler(topicDir)) {
       return results;
     }
     try (Sandbox database = new Sandbox(server, "10s")) {

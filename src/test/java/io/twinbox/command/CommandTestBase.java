@@ -37,7 +37,7 @@ abstract class CommandTestBase extends TwinboxTest {
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    CommandLine line = Commands.line(environment, TwinboxApplication::run);
+    CommandLine line = Commands.line(environment, TwinboxApplication::run, null);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(arguments);

@@ -193,7 +193,7 @@ class ReconcileCommandTest extends TwinboxTest {
   @Test
   void everyRepairIsAValidCommand() {
     String program = "java -jar twinbox.jar ";
-    CommandLine commands = Commands.line(settings(), TwinboxApplication::run);
+    CommandLine commands = Commands.line(settings(), TwinboxApplication::run, null);
 
     assertThat(REPORT.lines().map(String::strip).filter(line -> line.startsWith(program)))
         .hasSize(4)

@@ -86,7 +86,7 @@ class TestCommandTest {
                     key,
                     "twinbox.topic-dir",
                     topic.toString())));
-    CommandLine line = Commands.line(environment, TwinboxApplication::run);
+    CommandLine line = Commands.line(environment, TwinboxApplication::run, null);
     line.setOut(new PrintWriter(out, true));
     return line.execute(arguments);
   }

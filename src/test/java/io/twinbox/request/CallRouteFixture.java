@@ -64,7 +64,7 @@ abstract class CallRouteFixture {
     camel.getCamelContextExtension().addInterceptStrategy(HttpSteps.callRequests());
     camel.setSourceLocationEnabled(true);
     camel.start();
-    route = new RequestRunner(camel, camel.createProducerTemplate());
+    route = new RequestRunner(camel.createProducerTemplate());
   }
 
   @BeforeEach
