@@ -4,7 +4,7 @@ import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import java.sql.Timestamp;
 
-/** What has become of a message's call in one attempt. It is stored if the attempt fails. */
+/** The outcome of a message's call in one attempt. It is stored if the attempt fails. */
 public final class CallOutcome {
 
   static final String SETTLE = "Look at the service, then run call-answer or call-never-made";

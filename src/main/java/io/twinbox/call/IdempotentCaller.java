@@ -22,11 +22,11 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Calls an external service for a message, before its transaction, if the topic has a {@code
+ * Calls an external service for a message, before its transaction, if the consumer has a {@code
  * call.camel.yaml}.
  *
- * <p>The service knows a repeated request by its key. So a call whose outcome is unknown can be
- * repeated, but only by the same route, and while the service remembers the key.
+ * <p>The service recognises a repeated request by its idempotency key. So a call whose outcome is
+ * unknown can be repeated, but only by the same route, and while the service remembers the key.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -36,19 +36,19 @@ public class IdempotentCaller {
   public static final String RESPONSE = "response";
 
   private final RequestRunner route;
-  private final OpenCalls table;
+  private final OpenCalls openCalls;
   private final Path file;
   private final Pace pace = new Pace(Clock.systemUTC());
   private final Timer answered = Metrics.timer("twinbox.call", "outcome", "answered");
   private final Timer refused = Metrics.timer("twinbox.call", "outcome", "refused");
   private final Timer outage = Metrics.timer("twinbox.call", "outcome", "outage");
 
-  /** Null if the topic has no call. */
+  /** Null if the consumer makes no calls. */
   private volatile RouteVersion routeVersion;
 
-  IdempotentCaller(RequestRunner route, OpenCalls table, TwinboxProperties properties) {
+  IdempotentCaller(RequestRunner route, OpenCalls openCalls, TwinboxProperties properties) {
     this.route = route;
-    this.table = table;
+    this.openCalls = openCalls;
     this.file = properties.topicDir().resolve("call.camel.yaml");
     this.routeVersion = RouteVersion.of(file);
   }
@@ -68,7 +68,7 @@ public class IdempotentCaller {
 
   /** Notes that an event was published before, so its call may have been made since this time. */
   public void republished(String key, String since) {
-    table.republished(key, since);
+    openCalls.republished(key, since);
   }
 
   /**
@@ -80,7 +80,7 @@ public class IdempotentCaller {
   public void call(
       Event event, CallOutcome outcome, Consumer<Message> request, LookupStep.Tables tables) {
     RouteVersion version = routeVersion;
-    Known known = event.key() == null || version == null ? null : table.begin(event, version);
+    Known known = event.key() == null || version == null ? null : openCalls.begin(event, version);
     if (known != null) {
       outcome.began = known.began();
       // An operator may have corrected the response.
@@ -105,7 +105,7 @@ public class IdempotentCaller {
                   CallOutcome.SETTLE));
     } else {
       LookupStep.Tables sameRows =
-          (name, query) -> table.keepRows(event.key(), known, name, tables.read(name, query));
+          (name, query) -> openCalls.keepRows(event.key(), known, name, tables.read(name, query));
       request(
           event, new RequestSequence(known.key(), known.maybeBusy(), sameRows), outcome, request);
     }

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** What is known of calls whose messages have not taken effect, over all pods. */
+/** The table of calls whose messages have not taken effect yet. All pods share it. */
 @Component
 @ConditionalOnRouteSet("consume")
 class OpenCalls {
@@ -31,12 +31,12 @@ class OpenCalls {
   }
 
   /**
-   * @param key what the service knows the call by
-   * @param answer of an earlier call, or null
-   * @param firstMade when the first call was made whose outcome is unknown
-   * @param forgotten whether the service may have forgotten that one
-   * @param routeChanged whether another version of the route made that one
-   * @param maybeBusy whether the service may still be at an earlier one
+   * @param key the idempotency key
+   * @param answer the response to an earlier attempt, or null
+   * @param firstMade the time of the first attempt whose outcome is unknown
+   * @param forgotten whether the service may have forgotten that attempt's key
+   * @param routeChanged whether another version of the route made that attempt
+   * @param maybeBusy whether the service may still be processing an earlier attempt
    * @param began identifies this attempt
    * @param waived whether the event is history, for which no call is made
    */
@@ -75,7 +75,10 @@ class OpenCalls {
         .orElse(null);
   }
 
-  /** Returns the rows that an open call has read with this statement, or else keeps these. */
+  /**
+   * Returns the rows that an earlier attempt has read with this statement. If there are none,
+   * stores and returns these.
+   */
   String keepRows(String key, Known attempt, String statement, String rows) {
     return jdbc.sql(keepRows)
         .params(Map.of("consumer", consumer, "key", key, "began", attempt.began()))

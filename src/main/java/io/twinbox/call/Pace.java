@@ -11,7 +11,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Gives messages their turns to call the service, so that those without one stay in Pub/Sub.
+ * Decides when the next message may call the service. Until it is their turn, messages stay in
+ * Pub/Sub.
  *
  * <p>If several messages fail and none succeeds, the service is unavailable: one message tries each
  * second. A message that fails while others succeed says nothing about the service, and backs off
@@ -67,7 +68,7 @@ public final class Pace {
     return turn.isAfter(now) ? Duration.between(now, turn).toNanos() : 0;
   }
 
-  /** Whether a stored message has the next turn, if a fresh one is waiting too. They alternate. */
+  /** Whether a stored message goes next if a fresh one is also waiting. The two kinds alternate. */
   public synchronized boolean storedAreNext() {
     return storedAreNext;
   }
@@ -118,7 +119,8 @@ public final class Pace {
     probesWithNewest ^= !event.stored();
     Instant now = clock.instant();
     boolean alike = event.failedAt() == null || lastSuccess.isBefore(event.failedAt());
-    // A backlog of stored messages can exceed the limit, too. So a message's first 429 counts.
+    // A backlog of stored messages can exceed the limit, too. So a message's first 429 always
+    // counts.
     boolean limited =
         failure.status() == TOO_MANY_REQUESTS && (limitedBefore.add(event.key()) || alike);
     if (limited) {

@@ -15,15 +15,15 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Identifies the steps of {@code call.camel.yaml}. Any of them may have a part in the key, which
- * can be in any header or in the body.
+ * Identifies the steps of {@code call.camel.yaml}. Any of them may affect the idempotency key,
+ * which can be in any header or in the body.
  *
  * @param hash databases keep it, so its calculation must not change
  * @param oneSuffix whether at most one step sets the header Idempotency-Key
  */
 record RouteVersion(String hash, boolean oneSuffix) {
 
-  private static final Set<String> FOR_READERS = Set.of("id", "description", "note");
+  private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
   /** Returns null if there is no such file. */
   static RouteVersion of(Path file) {
@@ -49,7 +49,7 @@ record RouteVersion(String hash, boolean oneSuffix) {
       mapping.forEach(
           (name, value) ->
               options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));
-      options.keySet().removeAll(FOR_READERS);
+      options.keySet().removeAll(DOCUMENTATION);
       return options;
     }
     return node instanceof List<?> list ? list.stream().map(RouteVersion::steps).toList() : node;

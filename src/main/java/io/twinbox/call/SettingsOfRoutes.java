@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /**
- * Refuses to start without a setting that the topic's routes use, such as a service's password.
+ * Refuses to start without a setting that the consumer's routes use, such as a service's password.
  * Camel would notice some of them only when a message needs them.
  */
 @Component

@@ -12,7 +12,7 @@ public final class Brackets {
 
   private Brackets() {}
 
-  /** Only while a topic is checked: a running handler may never reach the step. */
+  /** Only in {@link StrictMode}: a running handler may never reach the step. */
   public static void requirePairs(CamelContext camel, String text) {
     if (text == null || !StrictMode.isOn(camel)) {
       return;

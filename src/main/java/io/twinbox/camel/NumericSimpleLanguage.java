@@ -49,7 +49,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     }
   }
 
-  /** Only while a topic is checked: a running handler may have nothing but whole numbers. */
+  /** Only in {@link StrictMode}: a running handler may get only whole numbers. */
   private void requireDecimals(String text) {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);
     if (StrictMode.isOn(getCamelContext()) && inexact.find()) {

@@ -24,7 +24,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /** Reads route files, and finds what Camel would silently ignore. */
 public final class RouteSource implements SourceLoader {
 
-  /** Any of them is a step's expression, of which there can be one. */
+  /** The keys that give a step its expression. A step can have only one. */
   private static final Set<String> EXPRESSIONS =
       Set.of("expression", "constant", "simple", "xpath", "tokenize");
 
@@ -85,7 +85,7 @@ public final class RouteSource implements SourceLoader {
     }
   }
 
-  /** Finds a character that was copied along with a URI, and looks like nothing. */
+  /** Finds an invisible character that was pasted along with a URI. */
   private static void checkEnds(ScalarNode uri, String file, List<Finding> findings) {
     String value = uri.getValue();
     if (value.isEmpty()) {

@@ -23,7 +23,7 @@ final class SimpleFunctions extends ForwardingMap<String, Expression> {
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
-  /** What separates arguments, and what stands for it while nested functions are skipped. */
+  /** The characters that separate arguments. Inside a nested function, {@link #MASKS} hide them. */
   private static final String SEPARATORS = ",'\"";
 
   private static final String MASKS = "\1\2\3";

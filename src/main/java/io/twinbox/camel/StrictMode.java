@@ -2,7 +2,10 @@ package io.twinbox.camel;
 
 import org.apache.camel.CamelContext;
 
-/** Makes a Camel context also report what fails only with some messages. The command check does. */
+/**
+ * In this mode, loading a route also reports mistakes that only some messages would run into. The
+ * command {@code check} turns it on.
+ */
 public final class StrictMode {
 
   private static final String OPTION = "twinbox.strict";

@@ -20,16 +20,19 @@ import org.apache.camel.support.ExpressionAdapter;
  */
 public final class Template extends SimpleExpression {
 
-  /** Parts that the topic's author has written, although they are no literals. */
+  /**
+   * Values that come from the route or its settings instead of the message. They are not escaped.
+   */
   private static final Pattern TRUSTED =
       Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
 
-  /** What URLEncoder makes of a value that it has to change. */
+  /** Matches a value that URLEncoder has changed. */
   private static final Pattern ENCODED = Pattern.compile("[\\w.*-]*+[+%][\\w.*+%-]*");
 
   /**
-   * @param escaper says how to escape a value that follows this text, in which other values are "_"
-   * @param isEncoded whether the route has escaped a value, given as it is written, itself
+   * @param escaper gets the text before a value, with "_" for earlier values, and returns how to
+   *     escape it
+   * @param isEncoded gets a value's expression, and tells whether the route has already encoded it
    */
   public Template(
       CamelContext camel,

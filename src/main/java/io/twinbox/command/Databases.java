@@ -18,9 +18,7 @@ import org.springframework.jdbc.datasource.IsolationLevelDataSourceAdapter;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.StringUtils;
 
-/**
- * The databases that a command connects to. The consumer's may be another one than the outbox's.
- */
+/** The databases that a command connects to. The outbox and the inbox may be in different ones. */
 final class Databases {
 
   private static final String INBOX = "twinbox.reconcile.inbox";
@@ -54,7 +52,7 @@ final class Databases {
     }
   }
 
-  /** Has the isolation level of the pods, whatever the database's default is. */
+  /** Uses the same isolation level as the pods, whatever the database's default is. */
   private DataSource dataSource(String url, String login) {
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
     database.setTargetDataSource(

@@ -8,12 +8,12 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** What a topic has published, in temporary tables of the outbox's database. */
+/** The events that a topic has published, listed in temporary tables of the outbox's database. */
 final class History {
 
   /**
-   * @param inBigQuery those that only BigQuery still has
-   * @param changed those of them whose payload is not the one that was published
+   * @param inBigQuery events whose payload is left only in BigQuery
+   * @param changed events from BigQuery whose payload differs from the published one
    * @param completeFrom a time after the last missing event
    */
   record Counts(
@@ -45,7 +45,7 @@ final class History {
     execute(statement("create-tables"));
   }
 
-  /** Lists the events as they are now. From then on, what retention deletes can still be read. */
+  /** Lists the events in a snapshot, so that payloads stay readable if retention deletes them. */
   Counts list() throws SQLException {
     outbox.setAutoCommit(false);
     outbox.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -56,7 +56,7 @@ final class History {
         statement("count"), parameters, new DataClassRowMapper<>(Counts.class));
   }
 
-  /** Drops the list. An open transaction would keep vacuum from the queue while BigQuery works. */
+  /** Drops the list. Its open transaction would block vacuum while BigQuery is read. */
   void forgetList() throws SQLException {
     outbox.rollback();
     outbox.setAutoCommit(true);

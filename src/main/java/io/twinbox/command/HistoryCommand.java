@@ -28,7 +28,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Gives a new consumer the past, in the way in which a restored one gets what it has lost. */
+/**
+ * Copies a topic's past events to a new consumer's stored messages, as {@link RestoreCommand} does
+ * with lost ones.
+ */
 @Command(
     name = "inbox-history",
     description =
@@ -57,10 +60,10 @@ final class HistoryCommand implements Callable<Integer> {
   @Option(
       names = "--calls-from",
       paramLabel = "TIME",
-      description = "Make the calls of events from this time on (default: of none)")
+      description = "Make calls for events from this time on (default: make no calls)")
   private Instant callsFrom;
 
-  @Option(names = "--incomplete", description = "Go on although some events no longer exist")
+  @Option(names = "--incomplete", description = "Continue even if some events no longer exist")
   private boolean incomplete;
 
   HistoryCommand(Environment environment) {
@@ -94,7 +97,7 @@ final class HistoryCommand implements Callable<Integer> {
       if (!requireNew(toInbox, parameters, counts)) {
         copy.warnOfUnknownConsumer();
       }
-      // BigQuery may take long.
+      // Reading BigQuery may take long, so no transaction stays open.
       inbox.rollback();
       Path queryDir = Folders.withQuery(folder);
       if (counts.missing() > 0 && Folders.hasQuery(queryDir)) {
@@ -111,7 +114,7 @@ final class HistoryCommand implements Callable<Integer> {
               environment.getProperty("subscription.name"));
       if (copy.commits()) {
         long stored = store(history, counts, toInbox, parameters);
-        // It must not have started meanwhile.
+        // consume must not have started meanwhile.
         copy.requireStopped(toInbox, parameters);
         spec.commandLine().getOut().printf("%,12d  stored. Now start consume.%n", stored);
       }
@@ -148,7 +151,7 @@ final class HistoryCommand implements Callable<Integer> {
     }
     if (counts.changed() > 0) {
       out.printf(
-          "%,12d  of these with another payload than was published: the row or the query has changed%n",
+          "%,12d  of these differ from what was published: the row or the query has changed%n",
           counts.changed());
     }
     if (calls) {
@@ -159,7 +162,7 @@ final class HistoryCommand implements Callable<Integer> {
       out.printf("%,12d  are missing%n", counts.missing());
       if (!incomplete) {
         throw new IllegalStateException(
-            "Retention has deleted the payloads of the missing events, and no query.sql in the consumer's folder or the one above it returns them. To take all that there is, add --incomplete."
+            "Retention has deleted the payloads of the missing events, and no query.sql in the consumer's folder or the one above it returns them. To continue without them, add --incomplete."
                 + (mayBeInPubSub(Instant.parse(counts.completeFrom()))
                     ? ""
                     : " To begin after the last of them, add --from=" + counts.completeFrom()));

@@ -48,7 +48,10 @@ final class InboxCopy {
         .addValue("reason", reason);
   }
 
-  /** With another folder, the command would not know that the consumer makes calls. */
+  /**
+   * Returns the consumer's folder. It must be the right one, because it tells whether the consumer
+   * makes calls.
+   */
   Path consumersFolder(Environment environment) {
     Path folder = TopicSettings.folder(environment);
     String consumer = environment.getRequiredProperty("twinbox.consumer");
@@ -94,7 +97,10 @@ final class InboxCopy {
             "This consumer has never run in this database. If its inbox is in another one, set TWINBOX_RECONCILE_INBOX_URL.");
   }
 
-  /** A consumer's own database has an outbox, too, in which nothing would be found. */
+  /**
+   * A consumer's own database also has an outbox, so connecting to it by mistake would just find no
+   * events.
+   */
   void warnIfEmpty(Connection outbox, MapSqlParameterSource parameters) {
     if (!Databases.jdbc(outbox)
         .queryForObject(
@@ -107,7 +113,7 @@ final class InboxCopy {
     }
   }
 
-  /** For the audit trail. */
+  /** Tells the audit trail who runs the command. */
   static void nameOperator(NamedParameterJdbcTemplate inbox) {
     inbox.queryForMap(
         "SELECT set_config('application_name', :who, true)",
@@ -123,7 +129,7 @@ final class InboxCopy {
     }
   }
 
-  /** Reads a row at a time, because one may have 10 MB. */
+  /** Begins a transaction. Rows are fetched one at a time, because each may be 10 MB. */
   static NamedParameterJdbcTemplate inTransaction(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
     NamedParameterJdbcTemplate jdbc = Databases.jdbc(connection);

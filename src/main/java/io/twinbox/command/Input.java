@@ -22,9 +22,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Parses options, and explains invalid ones in one line. */
 final class Input {
 
-  /**
-   * As PostgreSQL reads and prints them, so that times can be copied from one command to another.
-   */
+  /** PostgreSQL's formats, so that a time can be copied from one command's output into another. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
           .parseCaseInsensitive()
@@ -40,7 +38,7 @@ final class Input {
 
   private Input() {}
 
-  /** Replaces an option that the command does not have by the one that means the same. */
+  /** Replaces an option that the command does not have with its synonym. */
   static boolean useKnownOptions(
       Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
     arguments.replaceAll(

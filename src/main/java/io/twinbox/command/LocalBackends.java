@@ -13,10 +13,10 @@ public interface LocalBackends {
   /** Returns an empty database. */
   DataSource postgres();
 
-  /** Returns the settings that lead to the local BigQuery: none, if this machine cannot run it. */
+  /** Returns the settings for the local BigQuery, or none if this machine cannot run it. */
   Map<String, Object> bigQuery();
 
-  /** Loads the rows that a folder has for its query. Throws what is wrong with them. */
+  /** Loads the sample rows for a folder's query, and throws if they are invalid. */
   void checkRows(Path folder);
 
   /** Compares a folder with the overlays and the Terraform configuration of its project. */
@@ -24,6 +24,6 @@ public interface LocalBackends {
 
   List<Object> commands();
 
-  /** The settings that lead to a run on this machine. Those of the user win. */
+  /** Returns the settings that connect a command to the local run. The user's own override them. */
   Map<String, Object> defaults();
 }

@@ -26,7 +26,7 @@ final class RehearseCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FOLDER", description = "The topic's folder with the edited handler")
+  @Parameters(paramLabel = "FOLDER", description = "The consumer's folder with the edited handler")
   private Path folder;
 
   @Option(

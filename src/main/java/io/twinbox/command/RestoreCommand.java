@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             + " steps in docs/restore.md.")
 final class RestoreCommand implements Callable<Integer> {
 
-  /** A message that waited at the time of the backup may be this much older. */
+  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
   static final Duration PUB_SUB_RETENTION = Duration.ofDays(7);
 
   private final Environment environment;
@@ -72,7 +72,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--restored",
-      description = "Go on although the database has lost no event, and seems to be the old one")
+      description = "Continue even if no event is missing and the database seems to be the old one")
   private boolean restored;
 
   RestoreCommand(Environment environment) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     footer = "Exits with 0 if all tests pass, otherwise with 1.")
 final class TestCommand implements Callable<Integer> {
 
-  /** Stands for all tests of a folder, if none can run. */
+  /** The name of the result that is reported if a folder's tests cannot be loaded. */
   private static final String STARTS = "The tests and the handler can be loaded";
 
   private final Environment environment;
@@ -57,8 +57,7 @@ final class TestCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "ID",
       description =
-          "Print a test with this event instead, and its payload: an event of the outbox, or a"
-              + " message of inbox-dead")
+          "Instead of running tests, print one that contains this event and its payload. ID is that of an event in the outbox, or of a message in inbox-dead")
   private String from;
 
   @Option(

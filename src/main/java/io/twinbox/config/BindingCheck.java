@@ -45,7 +45,7 @@ public final class BindingCheck {
   private static final Validator VALIDATOR =
       new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator());
 
-  /** The classes that hold settings, by the beginning of the settings' names. */
+  /** The classes that hold settings, each with the prefix of its settings. */
   private static final Map<Class<?>, String> HOLDERS = holders();
 
   private BindingCheck() {}
@@ -81,7 +81,7 @@ public final class BindingCheck {
             .getValidationErrors()
             .forEach(error -> findings.add(invalid(topicDir, name, (FieldError) error)));
       } else if (!e.getProperty().getValue().toString().contains("${")) {
-        // A variable may be set only where the topic is deployed.
+        // A value with a placeholder is skipped: its variable may be set only in production.
         findings.add(unreadable(topicDir, e));
       }
     }
@@ -100,7 +100,7 @@ public final class BindingCheck {
   }
 
   private static Finding invalid(String topicDir, String name, FieldError error) {
-    // A condition on several settings names them.
+    // A constraint on several settings is a boolean method, and its message names them.
     boolean several = error.getRejectedValue() instanceof Boolean;
     return at(
         topicDir,

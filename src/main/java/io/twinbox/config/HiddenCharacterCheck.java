@@ -44,7 +44,7 @@ final class HiddenCharacterCheck {
   /**
    * Checks a value in {@code topic.properties}.
    *
-   * @param written with its escapes, which can be seen
+   * @param written the value as it is in the file, with its escapes
    */
   static Optional<Finding> check(String file, int line, String name, String written) {
     String visible = written.replaceAll("\\\\([utnrf]|\\W)", "x");
@@ -93,7 +93,7 @@ final class HiddenCharacterCheck {
       return "contains %s, which cannot be seen".formatted(Invisible.name(value.charAt(invisible)));
     }
     if (!value.equals(value.strip())) {
-      return "begins or ends with a blank or line break, which is part of the value";
+      return "begins or ends with a space or line break, which is part of the value";
     }
     if (value.matches("(?s)[%s].*|.*[%1$s]".formatted(QUOTES))) {
       return "has quotes, which are part of the value";
@@ -106,7 +106,7 @@ final class HiddenCharacterCheck {
         : null;
   }
 
-  /** As Google Cloud shows the names of topics and subscriptions. */
+  /** Google Cloud shows topics and subscriptions as paths, such as projects/p/topics/invoices. */
   private static boolean isPath(String name, String value) {
     return name.matches("(topic|subscription)\\.name") && value.contains("/");
   }
@@ -129,7 +129,7 @@ final class HiddenCharacterCheck {
     return properties.getProperty("value");
   }
 
-  /** As a line of {@code topic.properties} in which everything can be seen. */
+  /** Returns a line for {@code topic.properties}, with every doubtful character escaped. */
   private static String setting(String name, String value) {
     return name
         + "="

@@ -11,7 +11,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 import org.springframework.validation.annotation.Validated;
 
-/** Where a message has the identity of its event, which docs/other-publishers.md describes. */
+/** The parts of a message that make up its key. See docs/other-publishers.md. */
 @Validated
 @ConfigurationProperties("twinbox.consume")
 public record KeyProperties(

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.springframework.core.env.Environment;
 import org.springframework.util.PlaceholderResolutionException;
 
-/** Finds names that are wrong only beside those of a project's other folders. */
+/** Finds settings that conflict with those of another folder in the project. */
 public final class ProjectCheck {
 
   private ProjectCheck() {}
@@ -70,7 +70,10 @@ public final class ProjectCheck {
     return findings;
   }
 
-  /** Returns a value of the folder's file. It is empty if only a deployment can tell. */
+  /**
+   * Returns a folder's setting, or an empty string if it depends on a variable that is not set
+   * here.
+   */
   private static String setting(Path dir, String name) {
     if (!Files.exists(dir.resolve(PropertiesFileCheck.FILE))) {
       return "";

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The topic's settings as they are written, with the mistakes that Spring does not notice. */
+/** Finds mistakes in {@code topic.properties} that Spring does not notice. */
 final class PropertiesFileCheck {
 
   static final String FILE = "topic.properties";

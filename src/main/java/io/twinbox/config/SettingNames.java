@@ -17,7 +17,7 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 /** The names of the settings that exist, in every spelling that Spring accepts. */
 final class SettingNames {
 
-  /** By their letters, which are the same in each spelling. */
+  /** Keyed by their letters alone, which are the same in every spelling. */
   private static final Map<String, String> KNOWN =
       Stream.concat(
               load("application.properties").stringPropertyNames().stream(),
@@ -55,7 +55,7 @@ final class SettingNames {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "_");
   }
 
-  /** Finds a name that begins like Twinbox's settings and is none of them. */
+  /** Reports a name that begins with "twinbox" but is not a setting. */
   static Optional<Finding> findUnknown(String file, int line, String name) {
     String letters = letters(name);
     if (!letters.startsWith("twinbox") || KNOWN.containsKey(letters)) {

@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Creates Camel contexts outside Spring, in which a topic's routes are checked or tested. */
+/** Creates Camel contexts outside Spring, in which a consumer's routes are checked or tested. */
 public final class TopicCamel {
 
   private TopicCamel() {}

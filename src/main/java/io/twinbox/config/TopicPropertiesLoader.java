@@ -13,7 +13,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
 
-/** Reads the topic's settings as UTF-8. Spring takes .properties files for Latin-1. */
+/** Reads {@code topic.properties} as UTF-8. Spring would read it as Latin-1. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class TopicPropertiesLoader extends PropertiesPropertySourceLoader {
 

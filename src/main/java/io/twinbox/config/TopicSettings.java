@@ -11,13 +11,13 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** The settings of a process, for the placeholders of routes that run without one. */
+/** A folder's settings, as a source for the placeholders of routes that are checked or tested. */
 public record TopicSettings(Environment environment) implements PropertiesSource {
 
   /**
-   * Reads the settings that a process has for a topic.
+   * Reads the settings that a process would have in this folder.
    *
-   * @param others win over the topic's and the environment's
+   * @param others override the folder's settings and the environment
    */
   public static ConfigurableEnvironment read(Path topicDir, Map<String, Object> others) {
     StandardEnvironment environment = new StandardEnvironment();

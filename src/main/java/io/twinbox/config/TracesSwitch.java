@@ -11,9 +11,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Traces are on if the process consumes and has an OTLP endpoint. Otherwise, Spring Boot is kept
- * from starting OpenTelemetry at all. It never gets to export logs, or a span for each health
- * probe.
+ * Turns traces on if the process consumes and has an OTLP endpoint. Otherwise, Spring Boot does not
+ * start OpenTelemetry at all. Logs and spans for health probes are never exported.
  */
 public class TracesSwitch implements Condition, AutoConfigurationImportFilter, EnvironmentAware {
 

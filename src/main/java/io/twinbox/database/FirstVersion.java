@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables of 0.1.0, the first version, whose migrations have the numbers of ours. The migration
- * job turns them into those of V4. Every other process refuses them.
+ * Handles the tables of 0.1.0, whose migrations have the same numbers as today's but other content.
+ * The migration job upgrades them to V4. Every other process refuses to use them.
  */
 public final class FirstVersion {
 
@@ -98,7 +98,7 @@ public final class FirstVersion {
     }
   }
 
-  /** Some tables and functions are there already, in the form that these would create. */
+  /** Some tables and functions already exist, just as the migration would create them. */
   private static String unlessItExists(String migration) {
     return migration
         .replaceAll("(?m)^CREATE (TABLE|INDEX) ", "CREATE $1 IF NOT EXISTS ")

@@ -30,14 +30,17 @@ public final class PatientSocketFactory extends SocketFactory {
   /** GSSENCRequest. PostgreSQL and PgBouncer answer it with one byte, and log nothing. */
   private static final byte[] QUESTION = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x30};
 
-  /** A host that has taken over the address answers these by closing the connection. */
+  /**
+   * If another host has taken over the address, it responds to a keep-alive by closing the
+   * connection.
+   */
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 15,
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
-  /** The first probe of each address that was answered, or else the latest one. */
+  /** For each address, the first probe that got a response, or else the latest one. */
   private static final Map<SocketAddress, CompletableFuture<Boolean>> ANSWERED =
       new ConcurrentHashMap<>();
 

@@ -12,8 +12,8 @@ import org.apache.camel.component.bean.ParameterBindingException;
 import org.apache.camel.language.bean.RuntimeBeanExpressionException;
 
 /**
- * Describes Camel's expression errors, whose messages can quote a whole payload. They are told by
- * their types, so a new wording in Camel costs detail but shows no value.
+ * Describes Camel's expression errors, whose messages can quote a whole payload. They are
+ * recognised by type, so if Camel rewords one, detail is lost but no value leaks.
  */
 final class ExpressionErrors {
 

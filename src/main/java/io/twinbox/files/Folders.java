@@ -23,7 +23,7 @@ public final class Folders {
   private static final String OWN_FILES =
       "{topic.properties,query.sql,*.camel.y*ml,*.operation.sql,*.metric.sql}";
 
-  /** A build may have copied the project there. */
+  /** Skipped, because a build may have copied the project there. */
   private static final Set<String> GENERATED = Set.of("build", "node_modules", "target");
 
   private Folders() {}
@@ -75,7 +75,9 @@ public final class Folders {
     return null;
   }
 
-  /** Returns the folder with the query for this one's events: itself, or else its topic's. */
+  /**
+   * Returns the folder with the query that produces this folder's events: itself, or the one above.
+   */
   public static Path withQuery(Path dir) {
     return !hasQuery(dir) && hasQuery(above(dir)) ? above(dir) : dir;
   }

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Finds files that have the content of one that Twinbox reads, but another name. Most of those are
- * optional, so without its call, an event would count as applied and nobody would be charged.
+ * Finds files that look like one that Twinbox reads, but have another name. Most of these files are
+ * optional, so nothing else would notice: with a misnamed {@code call.camel.yaml}, events would
+ * count as applied and nobody would be charged.
  */
 public final class MisnamedFiles {
 

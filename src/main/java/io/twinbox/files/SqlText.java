@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A statement whose parts are told apart as the database does, so that a search for a name or an
- * operator is not misled by the content of a comment or a literal.
+ * A statement in which comments and literals are recognised as the database does it, so that a
+ * search for a name or an operator can skip them.
  */
 public final class SqlText {
 

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Reads a topic's files: as UTF-8, whatever the machine's locale, and nothing else. Another
- * encoding would change letters silently, so that a condition on them never matches.
+ * Reads a project's files as UTF-8, whatever the machine's locale, and rejects other encodings.
+ * They would silently change letters, so that a condition on them never matches.
  */
 public final class TopicFile {
 

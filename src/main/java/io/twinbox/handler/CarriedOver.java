@@ -11,8 +11,8 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.EndpointHelper;
 
 /**
- * Finds requests that seem to rely on what the request before them has left: its response, path,
- * query or method. Camel would send those again, and so did 0.3.0. Twinbox starts each one clean.
+ * Finds requests that seem to rely on the response, path, query or method of the previous request.
+ * Plain Camel would send those again, and so did 0.3.0, but Twinbox clears them.
  */
 record CarriedOver(CamelContext camel) {
 
@@ -56,7 +56,7 @@ record CarriedOver(CamelContext camel) {
           : sets("CamelHttpQuery");
     }
 
-    /** Whether no step reads or replaces the body that it finds. */
+    /** Whether no step reads or replaces the body that the previous request has left. */
     boolean ignoresBody() {
       return preparation.stream()
           .allMatch(

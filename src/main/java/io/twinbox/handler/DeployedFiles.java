@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Compares the files that {@code kustomization.yaml} deploys with those that the topic needs. */
+/** Compares the files that {@code kustomization.yaml} deploys with those that the folder needs. */
 final class DeployedFiles {
 
   private static final Set<String> NEEDED =

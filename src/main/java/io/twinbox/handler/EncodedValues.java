@@ -14,7 +14,7 @@ import org.apache.camel.model.language.MethodCallExpression;
 /** Knows the values that a call's route encodes with URLEncoder, as it had to in 0.3.0. */
 final class EncodedValues implements Predicate<String> {
 
-  /** The whole expression: its only braces, apart from those of its arguments. */
+  /** Matches an expression that is one call of URLEncoder, and nothing else. */
   private static final Pattern ENCODER =
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");

@@ -64,7 +64,7 @@ final class RequestValues {
     }
   }
 
-  /** The expression stays as it is written, for Hawtio, and delegates to its template. */
+  /** Hawtio still shows the expression as it is written, but a {@link Template} evaluates it. */
   private void escape(ExpressionNode step, Function<String, UnaryOperator<String>> escaper) {
     String text = Steps.text(step);
     String language = text.isEmpty() ? "" : step.getExpression().getLanguage();

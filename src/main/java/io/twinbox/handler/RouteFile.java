@@ -6,7 +6,7 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.Route;
 import org.apache.camel.RuntimeCamelException;
 
-/** A file with routes of a topic: where it starts, and what its steps may use. */
+/** One of a consumer's route files: where it starts, and what its steps may use. */
 enum RouteFile {
   /** Applies a message, in the transaction that holds the message's key. */
   HANDLE(
@@ -34,7 +34,7 @@ enum RouteFile {
     this.components = words(components);
   }
 
-  /** Whether the route comes from the topic's folder. Twinbox's own are on the classpath. */
+  /** Whether the route comes from the consumer's folder. Twinbox's own are on the classpath. */
   private boolean isSourceOf(Route route) {
     String location = route.getSourceLocation();
     return location.startsWith("file:") && location.contains("/" + fileName);

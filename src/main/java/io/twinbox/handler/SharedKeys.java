@@ -20,8 +20,8 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.EndpointHelper;
 
 /**
- * Finds requests of a call that may have the key of an earlier one. They only get a warning,
- * because some services keep the keys of each path apart.
+ * Finds requests of a call that may reuse the idempotency key of an earlier one. This is only a
+ * warning, because some services keep separate keys for each path.
  */
 final class SharedKeys {
 
@@ -47,7 +47,7 @@ final class SharedKeys {
   }
 
   private boolean follow(String entry, boolean used) {
-    // Removed meanwhile, because a route may call itself.
+    // Taken out while it is walked, because a route may call itself.
     RouteDefinition route = routes.remove(entry);
     if (route == null) {
       return used;
@@ -70,7 +70,7 @@ final class SharedKeys {
       } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
         used = walk(step.getOutputs(), walk(step.getOutputs(), used));
       } else if (step.getShortName().equals("doCatch")) {
-        // It follows a refusal, which has not used the key.
+        // It follows a rejected request, which has not used up the idempotency key.
         used |= walk(step.getOutputs(), false);
       } else {
         used = walk(step.getOutputs(), used && !setsKey(step));

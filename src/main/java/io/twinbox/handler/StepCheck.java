@@ -137,7 +137,8 @@ final class StepCheck {
   }
 
   /**
-   * A part that fails must not be lost in the aggregation of the others, nor a loop be cut short.
+   * Keeps an aggregation from swallowing the failure of a part, and a shutdown from cutting a loop
+   * short.
    */
   static void configure(ProcessorDefinition<?> step) {
     if (step instanceof EnrichDefinition enrich) {

@@ -1,4 +1,4 @@
 package io.twinbox.handler;
 
-/** Spring event: the topic's files have been edited and checked, and are about to be loaded. */
+/** Spring event: the consumer's files have been edited and checked, and are about to be loaded. */
 public record TopicEdited() {}

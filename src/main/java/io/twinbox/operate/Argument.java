@@ -3,10 +3,10 @@ package io.twinbox.operate;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What people type or paste as an operation's argument. */
+/** Cleans up what people type or paste as an operation's argument. */
 public final class Argument {
 
-  /** Of a list that comes from a column of psql, from SQL or from a spreadsheet. */
+  /** What separates ids in a list that was pasted from psql, SQL or a spreadsheet. */
   private static final Pattern SEPARATOR = Pattern.compile("[\\s\\p{Z},;'\"“”‘’(){}]+");
 
   private static final Pattern ID = Pattern.compile("[\\da-fA-F-]+");
@@ -23,7 +23,7 @@ public final class Argument {
       return null;
     }
     List<String> ids = SEPARATOR.splitAsStream(value).filter(part -> !part.isEmpty()).toList();
-    // A topic's own operation may have ids of another kind.
+    // A project's own operation may have ids of another kind.
     return name.equals("ids")
             && !ids.isEmpty()
             && ids.stream().allMatch(id -> ID.matcher(id).matches())

@@ -19,7 +19,7 @@ public class Console {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A statement that is about one consumer, and not all of the topic's. */
+  /** Matches a statement that is about one consumer, as opposed to all consumers of the topic. */
   private static final Pattern FOR_CONSUMER =
       Pattern.compile("(?<!twinbox_consumers\\(:topic, ):consumer\\b");
 

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** What a repair has left as it was, and why. Reads in the repair's transaction. */
+/** Explains what a repair has skipped, and why. Runs in the repair's transaction. */
 final class RepairNotes {
 
   private RepairNotes() {}
 
   /**
-   * @param asked the ids that it was meant for, as an array in PostgreSQL's notation, or null
+   * @param asked the ids that the operator gave, as a PostgreSQL array, or null
    * @param part {@code outbox} or {@code inbox}
    */
   static List<String> read(

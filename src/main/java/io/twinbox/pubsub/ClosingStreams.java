@@ -32,7 +32,7 @@ public final class ClosingStreams implements ClientInterceptor {
     this.clock = clock;
   }
 
-  /** Why the last stream has closed if they keep closing, or null. */
+  /** If streams keep closing, returns why the last one did. Otherwise returns null. */
   public synchronized Throwable failure() {
     return recentCloses() >= MAX_CLOSES ? reason.asException() : null;
   }

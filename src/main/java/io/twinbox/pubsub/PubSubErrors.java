@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 /** Describes an error from Pub/Sub, and what to do about it, in one line. */
 public final class PubSubErrors {
 
-  /** Also denied without a role's fault: a disabled API, missing billing, a security perimeter. */
+  /**
+   * Access is also denied for other reasons: a disabled API, missing billing, a security perimeter.
+   */
   private static final Pattern LACKS_ROLE =
       Pattern.compile("PERMISSION_DENIED(: .*(?i:authorized|permission).*)?", Pattern.DOTALL);
 

@@ -20,7 +20,9 @@ import org.apache.hc.client5.http.utils.DateUtils;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import org.apache.hc.core5.http.HttpHeaders;
 
-/** What a failed HTTP request says about the service, and what about the message. */
+/**
+ * Classifies a failed HTTP request: whether it is an outage, and whether it may have taken effect.
+ */
 final class HttpFailure {
 
   private static final int CONFLICT = 409;
@@ -63,7 +65,7 @@ final class HttpFailure {
   /**
    * Whether the service is to blame, and the same request will succeed later.
    *
-   * @param maybeBusy whether the service may still be at an earlier request with this key
+   * @param maybeBusy whether the service may still be processing an earlier request with this key
    * @param expectsConflict whether the route names 409 as a result
    */
   static boolean isOutage(Throwable failure, boolean maybeBusy, boolean expectsConflict) {
@@ -131,19 +133,19 @@ final class HttpFailure {
 
   /** Returns the status and the codes of a response, or what went wrong with the connection. */
   static String describe(Throwable failure) {
-    if (!(Throwables.getRootCause(failure) instanceof HttpOperationFailedException answer)) {
+    if (!(Throwables.getRootCause(failure) instanceof HttpOperationFailedException response)) {
       return Causes.describe(failure);
     }
     String codes =
-        answer.getResponseBody() == null
+        response.getResponseBody() == null
             ? ""
-            : CODE.matcher(answer.getResponseBody())
+            : CODE.matcher(response.getResponseBody())
                 .results()
                 .map(code -> code.group(1) == null ? code.group(2) : code.group(1))
                 .distinct()
                 .limit(5)
                 .collect(Collectors.joining(", "));
     return "The service answered %d%s"
-        .formatted(answer.getStatusCode(), codes.isEmpty() ? "" : ": " + codes);
+        .formatted(response.getStatusCode(), codes.isEmpty() ? "" : ": " + codes);
   }
 }

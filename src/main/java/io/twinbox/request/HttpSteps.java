@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 
-/** Camel's HTTP client, as a payment needs it. */
+/** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnRouteSet("consume")
 public class HttpSteps {
@@ -54,7 +54,10 @@ public class HttpSteps {
     return http;
   }
 
-  /** Shows a call its requests, and the steps that decide what they send. */
+  /**
+   * Lets a {@link RequestSequence} observe its HTTP steps, and the steps that set their headers and
+   * bodies.
+   */
   @Bean
   public static InterceptStrategy callRequests() {
     return (camel, step, target, next) -> {

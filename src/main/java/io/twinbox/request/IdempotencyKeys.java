@@ -42,7 +42,7 @@ public final class IdempotencyKeys {
             && !Character.isLetterOrDigit(value.charAt(eventKey.length()));
   }
 
-  /** Returns what the service tells this request from others by: its target and its keys. */
+  /** Returns what identifies this request to the service: its target and its idempotency keys. */
   static List<String> identity(ClassicHttpRequest request, String eventKey) {
     List<String> identity = new ArrayList<>();
     identity.add(request.getAuthority() + request.getPath());

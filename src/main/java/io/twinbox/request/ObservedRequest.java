@@ -31,7 +31,7 @@ public final class ObservedRequest {
 
   public static final String NAME = "transfer";
 
-  /** The transfer of this thread's step. Camel gives the HTTP client no exchange. */
+  /** The request of this thread's step. Camel gives the HTTP client no exchange. */
   static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
 
   private final Consumer<ClassicHttpRequest> beforeSending;
@@ -66,14 +66,14 @@ public final class ObservedRequest {
   static ClassicHttpResponse execute(
       ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
       throws IOException, HttpException {
-    ObservedRequest transfer = CURRENT.get();
+    ObservedRequest observed = CURRENT.get();
     // Camel fetches an OAuth2 token from within the request, just before it is sent.
-    boolean forToken = transfer.method != null;
-    transfer.awaitsToken = forToken;
+    boolean forToken = observed.method != null;
+    observed.awaitsToken = forToken;
     if (!forToken) {
-      transfer.method = request.getMethod();
-      transfer.hasBody = request.getEntity() != null;
-      transfer.beforeSending.accept(request);
+      observed.method = request.getMethod();
+      observed.hasBody = request.getEntity() != null;
+      observed.beforeSending.accept(request);
     }
     // The client's own timeout begins again with each byte.
     Timeout timeout = scope.clientContext.getRequestConfigOrDefault().getResponseTimeout();
@@ -87,9 +87,9 @@ public final class ObservedRequest {
       ClassicHttpResponse response = chain.proceed(request, scope);
       byte[] body = buffer(response);
       if (forToken) {
-        transfer.awaitsToken = response.getCode() != 200;
+        observed.awaitsToken = response.getCode() != 200;
       } else if (response.getCode() >= 400) {
-        transfer.errorResponse = asFailure(response, body);
+        observed.errorResponse = asFailure(response, body);
       }
       return response;
     } catch (IOException | IllegalStateException e) {

@@ -11,7 +11,7 @@ import org.apache.camel.ProducerTemplate;
 import org.apache.camel.support.DefaultExchange;
 import org.springframework.stereotype.Component;
 
-/** Runs the topic's {@code call.camel.yaml}. */
+/** Runs the consumer's {@code call.camel.yaml}. */
 @Component
 @ConditionalOnRouteSet("consume")
 public class RequestRunner {
@@ -38,7 +38,7 @@ public class RequestRunner {
     return call.hasResponse() ? text(exchange.getMessage()) : null;
   }
 
-  /** Returns what the route ends with as text that PostgreSQL can store. */
+  /** Returns the route's final body as text that PostgreSQL can store. */
   private static String text(Message answer) {
     Object body = answer.getBody();
     String text =

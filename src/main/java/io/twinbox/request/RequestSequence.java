@@ -5,7 +5,7 @@ import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.HandlerGuard;
 import io.twinbox.handler.LookupStep;
-import io.twinbox.request.WithheldValues.WithheldBody;
+import io.twinbox.request.WithheldValues.Withheld;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ import org.apache.camel.util.CaseInsensitiveMap;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** One run of {@code call.camel.yaml}, of which it knows what its HTTP requests have done. */
+/** One run of {@code call.camel.yaml}. Tracks whether its HTTP requests may have taken effect. */
 public final class RequestSequence {
 
   private static final String PROPERTY = "call";
@@ -48,14 +48,14 @@ public final class RequestSequence {
   private boolean hasRequested;
   private boolean hasSetBody;
 
-  /** A failure that ends the call, whatever the route makes of it. */
+  /** A failure that ends the call, even if the route catches it. */
   private Exception fatal;
 
   private boolean outage;
   private RuntimeException failedLookup;
 
   /**
-   * @param maybeBusy whether the service may still be at an earlier request with this key
+   * @param maybeBusy whether the service may still be processing an earlier request with this key
    */
   public RequestSequence(String key, boolean maybeBusy, LookupStep.Tables tables) {
     this.tables = tables;
@@ -84,7 +84,7 @@ public final class RequestSequence {
     try {
       return tables.read(statement + " " + lookups.merge(statement, 1, Integer::sum), query);
     } catch (RuntimeException e) {
-      // A route that went on without the rows would make other requests than its next attempt.
+      // Without the rows, this attempt would make different requests from the next one.
       fatal = e;
       failedLookup = e;
       throw e;
@@ -124,7 +124,7 @@ public final class RequestSequence {
     return hasRequested;
   }
 
-  /** Otherwise the body is still the event's payload. */
+  /** If not, the body is still the event's payload. */
   boolean hasResponse() {
     return hasRequested || hasSetBody;
   }
@@ -155,7 +155,7 @@ public final class RequestSequence {
     private final Map<String, Object> headers;
     private final Object body;
     private final Object encoded;
-    private final ObservedRequest transfer = new ObservedRequest(this::beforeSending);
+    private final ObservedRequest observed = new ObservedRequest(this::beforeSending);
     private List<String> identity;
 
     private Request(Exchange exchange, boolean expectsConflict) {
@@ -179,7 +179,7 @@ public final class RequestSequence {
         message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
       }
       headers = new CaseInsensitiveMap(message.getHeaders());
-      ObservedRequest.CURRENT.set(transfer);
+      ObservedRequest.CURRENT.set(observed);
     }
 
     private static boolean isEmpty(Object body) {
@@ -205,7 +205,7 @@ public final class RequestSequence {
     void end() {
       ObservedRequest.CURRENT.remove();
       Exception thrown = exchange.getException();
-      HttpOperationFailedException response = transfer.errorResponse();
+      HttpOperationFailedException response = observed.errorResponse();
       Exception failure = thrown == null ? response : thrown;
       if (failure != null && HttpFailure.isOutage(failure, maybeBusy, expectsConflict)) {
         outage = true;
@@ -213,26 +213,26 @@ public final class RequestSequence {
         exchange.setException(failure);
       }
       Exception rejected = exchange.getException();
-      if (transfer.mayChangeSomething()
+      if (observed.mayChangeSomething()
           && (rejected == null || !HttpFailure.isWithoutEffect(rejected))) {
         effective = true;
         identities.add(identity);
       }
       Message message = exchange.getMessage();
-      WithheldBody leftover = null;
+      Withheld responseBody = null;
       if (message.getBody() == encoded) {
         // The request has failed, or its response is in a variable.
         message.setBody(body);
       } else {
-        leftover = new WithheldBody(message.getBody(), transfer.hasBody() ? payload : body);
+        responseBody = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
       }
-      boolean usedBody = transfer.hasBody() && leftover != null;
+      boolean usedBody = observed.hasBody() && responseBody != null;
       // The route derives each key from the event's, so that suffixes do not pile up.
       Object nextKey =
-          transfer.isLookup()
+          observed.isLookup()
               ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
               : key;
-      WithheldValues.collect(exchange, nextKey, headers, removed, usedBody, leftover);
+      WithheldValues.collect(exchange, nextKey, headers, removed, usedBody, responseBody);
     }
   }
 }

@@ -10,15 +10,17 @@ import org.apache.camel.util.CaseInsensitiveMap;
  * What a call's route can read, but its next request must not send: the message's attributes, which
  * publishers choose, and what remains of the last request and its response.
  *
- * <p>It never changes, because the parts of a {@code split} share it.
+ * <p>It is immutable, because the parts of a {@code split} share it.
  *
  * @param headers by name, in any case
  * @param body the response
  */
-record WithheldValues(Map<String, Object> headers, WithheldBody body) {
+record WithheldValues(Map<String, Object> headers, Withheld body) {
 
-  /** The next request has the replacement, unless the route has set another value. */
-  record WithheldBody(Object value, Object replacement) {}
+  /**
+   * The next request sends the replacement instead of the value, unless the route sets another one.
+   */
+  record Withheld(Object value, Object replacement) {}
 
   private static final String PROPERTY = "callLeftovers";
   private static final String JSON = "application/json";
@@ -40,7 +42,7 @@ record WithheldValues(Map<String, Object> headers, WithheldBody body) {
   static void begin(Exchange exchange, String key) {
     Message message = exchange.getMessage();
     Map<String, Object> headers = new CaseInsensitiveMap();
-    message.getHeaders().forEach((name, value) -> headers.put(name, new WithheldBody(value, null)));
+    message.getHeaders().forEach((name, value) -> headers.put(name, new Withheld(value, null)));
     message.setHeader(IdempotencyKeys.HEADER, key);
     message.setHeader(Exchange.CONTENT_TYPE, JSON);
     headers.remove(IdempotencyKeys.HEADER);
@@ -62,20 +64,20 @@ record WithheldValues(Map<String, Object> headers, WithheldBody body) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Notes that a step has parsed a body. If that was the response, it still is. */
+  /** Notes that a step has parsed the body. A parsed response is withheld like the original. */
   void parsed(Exchange exchange, Object original) {
     if (body != null && body.value == original) {
-      WithheldBody response = new WithheldBody(exchange.getMessage().getBody(), body.replacement);
+      Withheld response = new Withheld(exchange.getMessage().getBody(), body.replacement);
       exchange.setProperty(PROPERTY, new WithheldValues(headers, response));
     }
   }
 
-  /** Takes the leftovers out of the message, and returns the headers that it had of them. */
+  /** Takes the withheld values out of the message, and returns the headers that it has removed. */
   Map<String, Object> remove(Message message) {
     Map<String, Object> removed = new CaseInsensitiveMap();
     headers.forEach(
         (name, entry) -> {
-          WithheldBody header = (WithheldBody) entry;
+          Withheld header = (Withheld) entry;
           if (message.getHeader(name) == header.value) {
             removed.put(name, message.removeHeader(name));
             if (header.replacement != null) {
@@ -94,7 +96,7 @@ record WithheldValues(Map<String, Object> headers, WithheldBody body) {
    *
    * @param key what the route reads as the key from now on
    * @param sent the headers of the request
-   * @param removed those that were leftovers before it
+   * @param removed the headers that were withheld from it
    * @param usedBody whether it had a body, to which its Content-Type belonged
    * @param response null if the message has none as its body
    */
@@ -104,7 +106,7 @@ record WithheldValues(Map<String, Object> headers, WithheldBody body) {
       Map<String, Object> sent,
       Map<String, Object> removed,
       boolean usedBody,
-      WithheldBody response) {
+      Withheld response) {
     Map<String, Object> next = new CaseInsensitiveMap(sent);
     OF_ONE_REQUEST.forEach(next::remove);
     if (usedBody) {
@@ -118,7 +120,7 @@ record WithheldValues(Map<String, Object> headers, WithheldBody body) {
     current.forEach(
         (name, value) -> {
           if (value != next.get(name)) {
-            headers.put(name, new WithheldBody(value, next.get(name)));
+            headers.put(name, new Withheld(value, next.get(name)));
           }
         });
     exchange.setProperty(PROPERTY, new WithheldValues(headers, response));

@@ -39,7 +39,7 @@ import org.springframework.core.env.Environment;
  */
 public final class GivenRows {
 
-  /** The names in schema files that SQL does not know. */
+  /** The types that schema files and SQL name differently. */
   private static final Map<String, String> SQL_TYPES =
       Map.of("INTEGER", "INT64", "FLOAT", "FLOAT64", "BOOLEAN", "BOOL");
 

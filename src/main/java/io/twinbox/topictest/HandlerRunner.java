@@ -23,7 +23,9 @@ import org.apache.camel.RuntimeCamelException;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** A topic's handler, without the rest of Twinbox, on a database where nothing is committed. */
+/**
+ * Runs a consumer's handler without the rest of Twinbox, on a database where nothing is committed.
+ */
 final class HandlerRunner implements AutoCloseable {
 
   final Sandbox database;
@@ -67,7 +69,7 @@ final class HandlerRunner implements AutoCloseable {
     return key;
   }
 
-  /** Whether the topic has a call.camel.yaml. */
+  /** Whether the consumer has a call.camel.yaml. */
   boolean makesCalls() {
     return call != null;
   }
@@ -76,7 +78,7 @@ final class HandlerRunner implements AutoCloseable {
    * Runs call.camel.yaml, and returns the response that the handler gets.
    *
    * @param response the service's response
-   * @param requests gets what the service got
+   * @param requests collects the requests that the route sends
    */
   String call(Map<String, Object> event, String response, List<TestedCall.Request> requests) {
     try {
@@ -105,7 +107,7 @@ final class HandlerRunner implements AutoCloseable {
       if (requests.isEmpty()) {
         throw e;
       }
-      // The route may need other responses, which the test does not know of.
+      // The route may have failed only because the test does not give all its responses.
       return Objects.toString(response, "{}");
     }
   }

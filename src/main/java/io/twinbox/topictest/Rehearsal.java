@@ -33,7 +33,7 @@ public final class Rehearsal {
   private final HandlerRunner today;
   private final HandlerRunner edited;
 
-  /** Examples of events that say nothing about the edit, by the reason. */
+  /** The events that could not be compared, grouped by the reason. */
   private final Map<String, List<String>> skipped = new TreeMap<>();
 
   /**
@@ -53,13 +53,13 @@ public final class Rehearsal {
 
   /** Prints the differences, and returns whether there are any. */
   public static boolean run(
-      Path todaysTopic, Path editedTopic, DataSource server, int last, Consumer<String> out)
+      Path todaysFolder, Path editedFolder, DataSource server, int last, Consumer<String> out)
       throws Exception {
-    ConfigurableEnvironment settings = TopicSettings.read(todaysTopic, Map.of());
+    ConfigurableEnvironment settings = TopicSettings.read(todaysFolder, Map.of());
     try (Sandbox database = new Sandbox(server, "100ms");
-        HandlerRunner today = new HandlerRunner(todaysTopic, settings, database);
+        HandlerRunner today = new HandlerRunner(todaysFolder, settings, database);
         HandlerRunner edited =
-            new HandlerRunner(editedTopic, TopicSettings.read(editedTopic, Map.of()), database)) {
+            new HandlerRunner(editedFolder, TopicSettings.read(editedFolder, Map.of()), database)) {
       database.execute(SqlResources.read("sql/test/functions.sql"));
       List<Map<String, Object>> events =
           database.jdbc.queryForList(
@@ -74,7 +74,7 @@ public final class Rehearsal {
       int fixed = 0;
       for (Map<String, Object> event : events) {
         List<String> differences = rehearsal.compare(event);
-        // All that such an event writes is new, so a few show enough.
+        // Every row of an event that used to be rejected is new, so a few examples are enough.
         boolean isFixed = !differences.isEmpty() && differences.get(0).startsWith(PASSES);
         if (!isFixed || ++fixed <= EXAMPLES) {
           differences.forEach(line -> out.accept(event.get("id") + ": " + line));
@@ -91,7 +91,7 @@ public final class Rehearsal {
     }
   }
 
-  /** Says how many the edited handler accepts, each by itself, and why it rejects the others. */
+  /** Tries each dead letter by itself, and prints how many pass and why the others do not. */
   private void tryDeadLetters(List<Map<String, Object>> letters, Consumer<String> out) {
     if (letters.isEmpty()) {
       return;
@@ -166,7 +166,7 @@ public final class Rehearsal {
     for (String table : Sets.union(before.tables.keySet(), after.tables.keySet())) {
       List<Map<String, String>> rows = before.tables.getOrDefault(table, List.of());
       List<Map<String, String>> found = after.tables.getOrDefault(table, List.of());
-      // An expected row names the columns to compare: here all that one of the handlers has filled.
+      // Only the columns of the expected rows are compared, so add those that are new.
       found.forEach(row -> rows.forEach(r -> row.keySet().forEach(c -> r.putIfAbsent(c, null))));
       differences.addAll(
           Rows.compare(
@@ -185,7 +185,7 @@ public final class Rehearsal {
     reasons.computeIfAbsent(reason, r -> new ArrayList<>()).add(event.get("id") + detail);
   }
 
-  /** Applies an event twice, and leaves out what is new each time, such as the time of day. */
+  /** Applies an event twice, and leaves out values that differ each time, such as timestamps. */
   private static Effect effect(HandlerRunner handler, Map<String, Object> event) {
     Effect effect = handler.database.undo(() -> apply(handler, event));
     Effect again = handler.database.undo(() -> apply(handler, event));

@@ -132,8 +132,8 @@ final class Rows {
   }
 
   /**
-   * Gives an expected row a found one of its own. A row that is taken will do if its owner can have
-   * another.
+   * Pairs an expected row with a found one. If that is already paired, tries to find another match
+   * for its owner.
    *
    * @param owners the expected row of each found one
    */
@@ -164,9 +164,7 @@ final class Rows {
     return Maps.filterEntries(wanted, found.entrySet()::contains);
   }
 
-  /**
-   * Returns the names of the columns that differ. A wanted null means that the column is absent.
-   */
+  /** Returns the columns that differ. A wanted null means that the column is absent. */
   private static Stream<String> differing(Map<String, String> wanted, Map<String, String> found) {
     return wanted.keySet().stream()
         .filter(name -> !Objects.equals(wanted.get(name), found.get(name)));

@@ -16,8 +16,8 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * A database where nothing is committed. All happens in one transaction, which is rolled back. What
- * a handler takes for the transaction of a message is a savepoint.
+ * A database where nothing is committed. Everything runs in one transaction that is rolled back,
+ * and each message's transaction is a savepoint in it.
  */
 final class Sandbox implements AutoCloseable {
 
@@ -53,7 +53,7 @@ final class Sandbox implements AutoCloseable {
     return jdbc.queryForList(sql, parameters, String.class);
   }
 
-  /** Does something and takes back what it has written. */
+  /** Runs the work, and rolls back what it has written. */
   <T> T undo(Supplier<T> work) {
     return savepoint.execute(
         transaction -> {
@@ -62,7 +62,7 @@ final class Sandbox implements AutoCloseable {
         });
   }
 
-  /** Does something, and takes it back if it fails or could not be committed. */
+  /** Runs the work, and rolls it back if it fails or violates a deferred constraint. */
   void inSavepoint(Runnable work) {
     savepoint.executeWithoutResult(
         transaction -> {

@@ -27,7 +27,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 
 /**
- * A test of a topic: its events go through an outbox to the handler, and their effect is compared.
+ * One test: its events go through an outbox to the consumer's handler, and their effect is compared
+ * with what it expects.
  */
 final class TestCase {
 
@@ -71,7 +72,7 @@ final class TestCase {
 
   TestCase(TestFile file, Object part, Environment settings) {
     this.file = file;
-    // A topic that only consumes needs no name.
+    // A consumer does not have to name its topic.
     String name = settings.getRequiredProperty("topic.name");
     topic = name.isBlank() ? "unnamed" : name;
     test =
@@ -244,7 +245,8 @@ final class TestCase {
       String key = handler.key(event);
       if (inbox.contains(key)) {
         duplicates.add(file.at(source, DUPLICATE.formatted(key)));
-        // A duplicate makes no request. One that the whole test expects is the first event's.
+        // A duplicate makes no request. A request at the top of the test belongs to the first
+        // event.
         if (!source.equals(test) && source.get("request") != null) {
           return !wrongRequests.addAll(compare(request, List.of()));
         }

@@ -55,7 +55,7 @@ final class TestFile extends StandardConstructor {
           "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
 
   private static final String WOULD_NOT_RUN =
-      "these tests would not run. Name the file NAME.test.yaml, and keep it in the topic's folder";
+      "these tests would not run. Name the file NAME.test.yaml, and keep it in the consumer's folder";
 
   private final Path file;
   private final IdentityHashMap<Object, Integer> lines = new IdentityHashMap<>();
@@ -66,7 +66,7 @@ final class TestFile extends StandardConstructor {
   }
 
   /**
-   * Returns the test files of a topic, by name.
+   * Returns the test files of a folder, by name.
    *
    * @throws IllegalArgumentException if a file looks like one of them but would not run
    */
@@ -87,7 +87,7 @@ final class TestFile extends StandardConstructor {
     return files;
   }
 
-  /** Includes the files of subfolders, unless these are topics of their own. */
+  /** Includes the files of subfolders, unless these are consumers of their own. */
   private static List<Path> visibleFiles(Path folder, int depth) {
     List<Path> files = new ArrayList<>();
     for (Path entry : Folders.list(folder, "[!.]*")) {
@@ -100,7 +100,7 @@ final class TestFile extends StandardConstructor {
     return files;
   }
 
-  /** Backups such as a.test.yaml.orig do not. */
+  /** Backups such as a.test.yaml.orig do not count. */
   private static boolean looksLikeTests(Path file) throws IOException {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.matches(".*\\.tests?\\.ya?ml")
@@ -152,7 +152,7 @@ final class TestFile extends StandardConstructor {
   }
 
   /**
-   * @param names those that it may have; none for any
+   * @param names the keys that the map may have; none to allow any
    */
   @SuppressWarnings("unchecked")
   Map<String, Object> map(Object part, String... names) {

@@ -34,13 +34,13 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.net.WWWFormCodec;
 import org.springframework.core.env.Environment;
 
-/** Runs a topic's {@code call.camel.yaml} in a test, which plays the service. */
+/** Runs a consumer's {@code call.camel.yaml} in a test, with a stub in place of the service. */
 final class TestedCall {
 
-  /** What the service got. */
+  /** A request that the route has sent. */
   record Request(ClassicHttpRequest head, String body) {
 
-    /** Returns the request as a topic's test writes it, with these headers and form fields. */
+    /** Returns the request as a test writes it, with these headers and form fields. */
     Map<String, Object> parts(Set<String> headers, Set<String> fields) {
       Map<String, String> values = new HashMap<>();
       for (String name : headers) {
@@ -74,9 +74,7 @@ final class TestedCall {
   private List<Request> requests;
   private String response;
 
-  /**
-   * A setting that is not in topic.properties may be a secret, so the test sends its name instead.
-   */
+  /** A setting outside topic.properties may be a secret, so the test sends its name instead. */
   TestedCall(CamelContext camel, Path file, Environment settings) {
     this.camel = camel;
     HttpComponent http = HttpSteps.http();

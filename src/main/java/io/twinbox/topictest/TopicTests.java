@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Runs the tests in a topic's folder, which docs/test-a-topic.md describes. */
+/** Runs the tests in a consumer's folder, which docs/test-a-topic.md describes. */
 public final class TopicTests {
 
   /**
@@ -31,7 +31,7 @@ public final class TopicTests {
 
   /**
    * @param server any PostgreSQL; nothing is committed there
-   * @param others settings that win over the topic's and the environment's
+   * @param others settings that override the folder's and the environment
    */
   public static List<Result> run(Path topicDir, DataSource server, Map<String, Object> others)
       throws Exception {

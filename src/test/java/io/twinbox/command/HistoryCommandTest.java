@@ -133,7 +133,9 @@ class HistoryCommandTest extends CommandTestBase {
       settings.put("bigquery.emulator.host", bigQuery.url());
       assertThat(repair("inbox-history --from=2026-01-01T00:00:00Z --step=70d"))
           .contains(
-              "2 events from the outbox", "2 events from BigQuery", "1 of these with another");
+              "2 events from the outbox",
+              "2 events from BigQuery",
+              "1 of these differ from what was published");
     }
 
     assertThat(stored(new JdbcTemplate(dataSource(inboxUrl))))

@@ -118,7 +118,7 @@ class TopicPropertiesTest {
             + " write `twinbox.consumer=%s`.";
     Map<String, String> problems =
         Map.of(
-            "stock ", "begins or ends with a blank or line break, which is part of the value",
+            "stock ", "begins or ends with a space or line break, which is part of the value",
             "stock\u00a0", "contains NO-BREAK SPACE (U+00A0), which cannot be seen",
             "sto\u200bck", "contains ZERO WIDTH SPACE (U+200B), which cannot be seen",
             "\"stock\"", "has quotes, which are part of the value",
@@ -159,7 +159,7 @@ class TopicPropertiesTest {
   void aVariableWithABlankAtItsEndIsReported() {
     assertThat(findings(load(Map.of("TWINBOX_SOURCE", "shop\n", "SHOP", " 'a' "))))
         .isEqualTo(
-            "TWINBOX_SOURCE begins or ends with a blank or line break, which is part of the value."
+            "TWINBOX_SOURCE begins or ends with a space or line break, which is part of the value."
                 + " If events are stored under this name, keep it exactly: write"
                 + " `twinbox.source=shop\\u000a` in topic.properties and remove the variable."
                 + " Otherwise: Set it to `shop`.");
