@@ -9,6 +9,7 @@ import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.Tutorial;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,6 +85,26 @@ class DevCommandsTest implements LocalBackends {
   private void edit(String name, String correct, String mistaken) throws IOException {
     Path file = project.resolve("topics").resolve(name);
     Files.writeString(file, Files.readString(file).replace(correct, mistaken));
+  }
+
+  /** {@code TutorialIT}, a long test, also runs the project and compares the output. */
+  @Test
+  void theProjectOfTheTutorialPassesItsCheckAndItsTests() throws IOException {
+    for (Tutorial.Step step : Tutorial.steps()) {
+      String line = step instanceof Tutorial.Command command ? command.line() : "";
+      if (step instanceof Tutorial.Edit edit) {
+        edit.applyTo(project);
+      } else if (line.startsWith("twinbox init ")) {
+        run(0, line.replace("twinbox init shop", "init DIR"));
+      } else if (line.startsWith("twinbox add ")) {
+        run(0, line.replace("twinbox add", "add --project DIR"));
+      } else if (line.startsWith("rm ")) {
+        Files.delete(project.resolve(line.substring(3)));
+      }
+    }
+
+    assertThat(run(0, "check DIR")).doesNotContain("warning");
+    assertThat(run(0, "test DIR")).endsWith("\n3 passed\n");
   }
 
   @Test

@@ -1,0 +1,247 @@
+package io.twinbox;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.twinbox.operate.Chromium;
+import io.twinbox.testing.Tutorial;
+import io.twinbox.testing.Tutorial.Command;
+import io.twinbox.testing.Tutorial.Edit;
+import io.twinbox.testing.Tutorial.Printed;
+import io.twinbox.testing.Tutorial.Step;
+import io.twinbox.testing.Tutorial.Stop;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.WebDriver;
+import org.openqa.selenium.WebDriverException;
+
+/** Follows docs/tutorial.md in a shell, with the packaged twinbox-dev.jar. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
+class TutorialIT {
+
+  /** The alias. It names the port, so that no command reaches another run on this machine. */
+  private static final String TWINBOX =
+      """
+      #!/bin/sh
+      case $1 in emit|sql) set -- "$@" --port "$PORT" ;; esac
+      export SPRING_DATASOURCE_URL="jdbc:postgresql://127.0.0.1:$PORT/postgres"
+      exec "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$JAR" "$@"
+      """;
+
+  private record Shell(Process process, Path log) {
+    String output() throws IOException {
+      return Files.readString(log);
+    }
+  }
+
+  private Path home;
+  private Path folder;
+  private Shell run;
+  private String port = "0";
+  private boolean isFinished;
+
+  @BeforeAll
+  void defineTheAlias(@TempDir Path temporary) throws IOException {
+    home = temporary;
+    folder = temporary;
+    assertThat(Files.writeString(home.resolve("twinbox"), TWINBOX).toFile().setExecutable(true))
+        .isTrue();
+  }
+
+  @AfterAll
+  void stopTheRun() {
+    if (run != null) {
+      // Like Ctrl-C, this also stops its PostgreSQL.
+      run.process.destroy();
+      patiently().until(() -> !run.process.isAlive());
+      run = null;
+    }
+  }
+
+  @Test
+  @Order(1)
+  void everyCommandPrintsWhatThePageShows() throws IOException {
+    for (Step step : Tutorial.steps()) {
+      if (step instanceof Edit edit) {
+        edit.applyTo(folder);
+      } else if (step instanceof Command command) {
+        type(command);
+      } else if (step instanceof Printed printed) {
+        // Other lines can come in between.
+        awaitFromRun(printed.lines().lines().collect(joining("\n…\n", "…\n", "\n…")));
+      } else if (step instanceof Stop) {
+        stopTheRun();
+      }
+    }
+    isFinished = true;
+  }
+
+  /** The command has repaired the lamp, so the clicks get a dead letter of their own. */
+  @Test
+  @Order(2)
+  void theClicksRepairADeadLetterToo() throws IOException {
+    assertThat(isFinished).as("The commands have passed").isTrue();
+    WebDriver browser = Chromium.start();
+    try {
+      type(forRugs("twinbox emit"));
+      // The run prints this when the retries are over.
+      awaitFromRun("…\nAt the provider: charges … (3), …\n…");
+      type(forRugs("twinbox sql"));
+
+      browser.get(fromRun("Console +(\\S+)"));
+      see(browser, bold("Something needs repair"));
+      click(browser, "//a", bold("Failures"));
+      click(browser, "//a", bold("store-line.sql"));
+      click(browser, "//button", bold("Replay 1 message"));
+      see(browser, bold("This would replay 1 message"));
+      see(browser, bold("Reason"));
+      browser.findElement(By.id("twinbox-reason")).sendKeys("Rugs are in stock now");
+      click(browser, "//*[@role='dialog']//button", bold("Replay 1 message"));
+      see(browser, bold("1 applied"));
+    } finally {
+      browser.quit();
+    }
+  }
+
+  private static Command forRugs(String start) {
+    for (Step step : Tutorial.steps()) {
+      if (step instanceof Command command && command.line().matches(start + ".*lamp.*")) {
+        return new Command(
+            command.line().replace("lamp", "rug").replace("O-2", "O-3"), command.output());
+      }
+    }
+    throw new AssertionError("No %s mentions a lamp".formatted(start));
+  }
+
+  private void type(Command command) throws IOException {
+    String line = command.line();
+    if (line.startsWith("cd ")) {
+      folder = folder.resolve(line.substring(3));
+    } else if (line.equals("twinbox run")) {
+      assertThat(run).as("The previous run, which the page has not stopped").isNull();
+      run = start(line);
+      awaitFromRun(command.output() + "…");
+      port = fromRun("PostgreSQL +psql \\S+:(\\d+)/");
+    } else if (line.startsWith("twinbox sql 'SELECT")) {
+      // The event may still be on its way.
+      patiently().untilAsserted(() -> assertShown(line, execute(line), command.output()));
+    } else {
+      assertShown(line, execute(line), command.output());
+    }
+  }
+
+  private String execute(String line) throws IOException {
+    Shell shell = start(line);
+    try {
+      patiently().until(() -> !shell.process.isAlive());
+      return shell.output();
+    } finally {
+      shell.process.destroy();
+    }
+  }
+
+  private Shell start(String line) throws IOException {
+    Path log = Files.createTempFile(home, "output", ".log");
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", "exec env " + line)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    shell.environment().clear();
+    shell
+        .environment()
+        .putAll(
+            Map.of(
+                "PATH", home + ":" + System.getenv("PATH"),
+                "JAVA", Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "JAR", Path.of("target/twinbox-dev.jar").toAbsolutePath().toString(),
+                "PORT", port,
+                // Keeps the developer's own Google credentials out.
+                "CLOUDSDK_CONFIG", home.toString()));
+    return new Shell(shell.start(), log);
+  }
+
+  private void awaitFromRun(String shown) {
+    patiently()
+        .failFast(() -> assertThat(run.process.isAlive()).as("%s", run.output()).isTrue())
+        .untilAsserted(() -> assertShown("twinbox run", run.output(), shown));
+  }
+
+  private String fromRun(String pattern) throws IOException {
+    Matcher match = Pattern.compile(pattern).matcher(run.output());
+    assertThat(match.find()).as(pattern).isTrue();
+    return match.group(1);
+  }
+
+  /** A line of just {@code …} stands for any lines, and within a line it stands for any text. */
+  private static void assertShown(String command, String actual, String shown) {
+    String pattern =
+        comparable(shown)
+            .lines()
+            .map(
+                line ->
+                    line.equals("…")
+                        ? "(?:.*\n)*"
+                        : Pattern.quote(line).replace("…", "\\E.*\\Q") + "\n")
+            .collect(joining());
+    assertThat(comparable(actual).matches(pattern))
+        .withFailMessage("$ %s%nprints:%n%s%nbut the page shows:%n%s", command, actual, shown)
+        .isTrue();
+  }
+
+  /** Without ids, ports, the run's column of seconds, and the width of columns. */
+  private static String comparable(String output) {
+    return output
+        .lines()
+        .map(line -> line.strip().replaceAll(" +", " "))
+        .map(line -> line.replaceAll("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", "ID"))
+        .map(line -> line.replaceAll("127\\.0\\.0\\.1:\\d+", "ADDRESS"))
+        .map(line -> line.replaceAll("^\\d+(?=( \\d+){3,}$)", "SECONDS") + "\n")
+        .collect(joining());
+  }
+
+  /** Returns the text, which the page must show in bold. */
+  private static String bold(String text) {
+    assertThat(Tutorial.PAGE).contains("**" + text + "**");
+    return text;
+  }
+
+  private static void click(WebDriver browser, String element, String text) {
+    patiently()
+        .ignoreExceptionsInstanceOf(WebDriverException.class)
+        .untilAsserted(
+            () ->
+                browser
+                    .findElement(By.xpath("%s[starts-with(., '%s')]".formatted(element, text)))
+                    .click());
+  }
+
+  private static void see(WebDriver browser, String text) {
+    patiently()
+        .untilAsserted(
+            () -> assertThat(browser.findElement(By.tagName("body")).getText()).contains(text));
+  }
+
+  private static ConditionFactory patiently() {
+    return await().atMost(Duration.ofSeconds(Long.getLong("patience", 180)));
+  }
+}

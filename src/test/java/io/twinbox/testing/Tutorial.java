@@ -1,0 +1,92 @@
+package io.twinbox.testing;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.files.TopicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What docs/tutorial.md tells its reader to do. A code block's language says what it is. */
+public final class Tutorial {
+
+  public static final String PAGE = TopicFile.read(Path.of("docs/tutorial.md"));
+
+  private static final Pattern BLOCK = Pattern.compile("(?ms)(.*?)^```(\\w*)\n(.*?)^```\n");
+  private static final Pattern COMMAND = Pattern.compile("(?m)^\\$ (.*)\n((?:(?!\\$ ).*\n)*)");
+  private static final Pattern FILE = Pattern.compile("(\\w+)[^.`]*`(topics/[^`]+)`:\\s*\\z");
+
+  public sealed interface Step {}
+
+  /** A line after {@code $} in a {@code console} block, and the output below it. */
+  public record Command(String line, String output) implements Step {}
+
+  /** A {@code text} block: lines that the command run prints by itself. */
+  public record Printed(String lines) implements Step {}
+
+  /** The words "Press Ctrl-C". */
+  public record Stop() implements Step {}
+
+  /** Any other block. The sentence before it ends with the file's path. */
+  public record Edit(String path, boolean isNew, boolean isDiff, String text) implements Step {
+
+    public void applyTo(Path project) throws IOException {
+      Path file = project.resolve(path);
+      assertThat(Files.notExists(file)).as("%s is new", path).isEqualTo(isNew);
+      if (isDiff) {
+        String old = Files.readString(file);
+        assertThat(old).as(path).endsWith(without("+"));
+        Files.writeString(file, old.replace(without("+"), without("-")));
+      } else {
+        Files.writeString(file, text);
+      }
+    }
+
+    private String without(String sign) {
+      return text.lines()
+          .filter(line -> !line.startsWith(sign))
+          .map(line -> line.substring(1) + "\n")
+          .collect(joining());
+    }
+  }
+
+  private Tutorial() {}
+
+  public static List<Step> steps() {
+    List<Step> steps = new ArrayList<>();
+    for (MatchResult block : BLOCK.matcher(PAGE).results().toList()) {
+      String prose = block.group(1);
+      String language = block.group(2);
+      String code = block.group(3);
+      if (prose.contains("Press Ctrl-C")) {
+        steps.add(new Stop());
+      }
+      switch (language) {
+        // The build and the alias, which the tests do in their own way.
+        case "sh" -> assertThat(steps).as("Steps before %s", code).isEmpty();
+        case "console" -> {
+          assertThat(code).startsWith("$ ");
+          COMMAND
+              .matcher(code)
+              .results()
+              .forEach(c -> steps.add(new Command(c.group(1), c.group(2))));
+        }
+        case "text" -> steps.add(new Printed(code));
+        default -> {
+          Matcher file = FILE.matcher(prose);
+          assertThat(file.find()).as("A file is named before %s", code).isTrue();
+          steps.add(
+              new Edit(
+                  file.group(2), file.group(1).equals("Create"), language.equals("diff"), code));
+        }
+      }
+    }
+    return steps;
+  }
+}
