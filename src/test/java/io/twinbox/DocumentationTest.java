@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +21,10 @@ class DocumentationTest {
   private static final Pattern CODE_OF_FILE =
       Pattern.compile("\\[`?([^]`]+)`?]\\(([^)]+)\\):\\n\\n```\\w+\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
+  private static final Pattern LINK_TO_HEADING =
+      Pattern.compile("]\\((?!https?:)([^)#]+\\.md)?#([^)]+)\\)");
+  private static final Pattern HEADING_IN_A_MESSAGE =
+      Pattern.compile("(docs/[\\w-]+\\.md)#([\\w-]+)");
   private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+(?:Test|Spec))\\.(\\w+)`");
 
   private static List<Path> documents() throws IOException {
@@ -73,6 +78,48 @@ class DocumentationTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void everyAnchorPointsToAHeading() throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (Path document : documents()) {
+      for (MatchResult link : matches(LINK_TO_HEADING, document)) {
+        Path target = link.group(1) == null ? document : document.resolveSibling(link.group(1));
+        if (!anchors(target).contains(link.group(2))) {
+          broken.add(document + ": " + link.group());
+        }
+      }
+    }
+    try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
+      for (Path source : sources.filter(Files::isRegularFile).toList()) {
+        for (MatchResult link : matches(HEADING_IN_A_MESSAGE, source)) {
+          if (!anchors(Path.of(link.group(1))).contains(link.group(2))) {
+            broken.add(source + ": " + link.group());
+          }
+        }
+      }
+    }
+    assertThat(broken).isEmpty();
+  }
+
+  /** The anchors that GitHub gives a page's headings. A comment in a code block is no heading. */
+  private static List<String> anchors(Path page) throws IOException {
+    String text = Files.exists(page) ? Files.readString(page) : "";
+    return text.replaceAll("(?s)```.*?```", "")
+        .lines()
+        .filter(line -> line.matches("#+ .*"))
+        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+        .map(heading -> heading.replaceAll("[^\\w -]", "").replace(' ', '-'))
+        .toList();
+  }
+
+  @Test
+  void theReadmeListsEveryPage() throws IOException {
+    assertThat(matches(LINK, Path.of("README.md")))
+        .extracting(link -> Path.of(link.group(1)))
+        .containsAll(
+            documents().stream().filter(page -> Path.of("docs").equals(page.getParent())).toList());
   }
 
   @Test

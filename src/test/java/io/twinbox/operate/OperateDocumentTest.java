@@ -12,7 +12,7 @@ class OperateDocumentTest {
 
   @Test
   void theDocsListEveryOperationAndMetricWithItsDescription() throws IOException {
-    String document = Files.readString(Path.of("docs/operate.md"));
+    String document = Files.readString(Path.of("docs/reference.md"));
     MockEnvironment noTopic = new MockEnvironment().withProperty("twinbox.topic-dir", "none");
     for (SqlFile operation : SqlFile.readAll("operation", noTopic)) {
       assertThat(document)
