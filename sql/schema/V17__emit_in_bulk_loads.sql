@@ -1,6 +1,32 @@
 -- A bulk load may set session_replication_role to replica, which turns triggers off. An event that it emits must still be queued.
 -- Rows that are only copied, by a restore or by logical replication, must not.
 
+CREATE FUNCTION twinbox_lock_with_retries(lock_statement text)
+RETURNS void
+LANGUAGE plpgsql
+SET lock_timeout TO '300ms'
+AS $$
+DECLARE
+  deadline CONSTANT timestamptz := clock_timestamp() + interval '3 minutes';
+BEGIN
+  LOOP
+    BEGIN
+      EXECUTE lock_statement;
+      RETURN;
+    EXCEPTION WHEN lock_not_available THEN
+      IF clock_timestamp() > deadline THEN
+        RAISE EXCEPTION 'Other transactions have been using the outbox for 3 minutes. End the long ones, and migrate again.';
+      END IF;
+    END;
+    PERFORM pg_sleep(1);
+  END LOOP;
+END
+$$;
+
+COMMENT ON FUNCTION twinbox_lock_with_retries IS 'For migrations. Tries a LOCK statement again and again, because services queue up behind one that waits.';
+
+SELECT twinbox_lock_with_retries('LOCK pubsub_outbox IN SHARE ROW EXCLUSIVE MODE');
+
 CREATE TRIGGER pubsub_outbox_enqueue_in_replica_role
   AFTER INSERT ON pubsub_outbox
   REFERENCING NEW TABLE AS inserted

@@ -15,24 +15,7 @@ END
 $$;
 
 -- Services lock these tables in one order and dispatch in the other, so waiting for both would deadlock with one of them.
-DO $$
-DECLARE
-  deadline CONSTANT timestamptz := clock_timestamp() + interval '3 minutes';
-BEGIN
-  LOOP
-    BEGIN
-      SET LOCAL lock_timeout TO '300ms';
-      LOCK pubsub_outbox_queue, pubsub_outbox IN ACCESS EXCLUSIVE MODE;
-      RETURN;
-    EXCEPTION WHEN lock_not_available THEN
-      IF clock_timestamp() > deadline THEN
-        RAISE EXCEPTION 'Other transactions have been using the outbox for 3 minutes. End the long ones, and migrate again.';
-      END IF;
-    END;
-    PERFORM pg_sleep(1);
-  END LOOP;
-END
-$$;
+SELECT twinbox_lock_with_retries('LOCK pubsub_outbox_queue, pubsub_outbox IN ACCESS EXCLUSIVE MODE');
 
 ALTER TABLE pubsub_outbox_queue DROP CONSTRAINT pubsub_outbox_queue_seq_fkey;
 

@@ -42,7 +42,7 @@ class ReferenceTest {
     listed.addAll(find(FIRST_COLUMN, section("docs/reference.md", "Operations")));
     assertThat(listed)
         .containsExactlyInAnyOrderElementsOf(
-            Commands.line(noTopic, settings -> {}).getSubcommands().keySet());
+            Commands.line(noTopic, settings -> {}, null).getSubcommands().keySet());
 
     listed.addAll(find("`([a-z-]+)`", commands));
     assertThat(listed)

@@ -275,6 +275,27 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
+  void servicesEmitWhileAMigrationWaitsForALongTransaction() throws Exception {
+    restore("f522c4a");
+    try (Connection report = jdbc.getDataSource().getConnection();
+        Statement statement = report.createStatement()) {
+      report.setAutoCommit(false);
+      statement.execute("SELECT outbox_put('invoices', 'slow')");
+      CompletableFuture<Void> upgrade = CompletableFuture.runAsync(this::migrate);
+      eventually()
+          .until(
+              () ->
+                  count("pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox')")
+                      > 0);
+      jdbc.execute(
+          "BEGIN; SET LOCAL lock_timeout TO '5s'; SELECT outbox_put('invoices', 'quick'); COMMIT");
+      assertThat(upgrade).isNotDone();
+      report.commit();
+      upgrade.join();
+    }
+  }
+
+  @Test
   @Tag("long")
   void servicesAndOldPodsGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
     restore("24832b8");
