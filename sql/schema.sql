@@ -693,7 +693,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Defined in V5.
 
 -- pubsub_outbox_enqueue() RETURNS trigger
---   Defined in V1, V5, V12.
+--   Defined in V1, V5, V12, V25.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
@@ -723,6 +723,10 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   A hash of what errors of one cause have in common: the line of the route, the status of a call, and the text without
 --   ids, numbers and times.
 --   Defined in V20.
+
+-- twinbox_lock_with_retries(lock_statement text) RETURNS void
+--   For migrations. Tries a LOCK statement again and again, because services queue up behind one that waits.
+--   Defined in V17.
 
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
 --   How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has

@@ -1,40 +1,47 @@
 -- Queues one page of rows in a transaction of its own: new events go to the outbox, invalid rows to produce_reject.
-WITH page AS MATERIALIZED (
-  SELECT r.line, r.event_key, r.payload, r.attributes, nullif(r.ordering_key, '') AS ordering_key, r.watermark,
-         coalesce(r.topic_name, :#${properties:topic.name}) AS topic_name,
-         CAST(:#${properties:twinbox.source} AS text) AS source,
-         substr(sha256(r.payload), 1, 16) AS payload_hash
-  FROM unnest(CAST(:#event_key AS text[]), CAST(:#payload AS bytea[]), CAST(:#attributes AS text[]), CAST(:#ordering_key AS text[]),
-              CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[]))
-       WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, watermark, line)
+WITH valid AS (
+  -- Checking attributes takes half as long as storing an event, so rows that have the same ones share the check.
+  SELECT topic_name, attributes
+  FROM (SELECT DISTINCT coalesce(topic_name, :#${properties:topic.name}) AS topic_name, coalesce(attributes, '{}') AS attributes
+        FROM unnest(CAST(:#topic_name AS text[]), CAST(:#attributes AS text[])) AS r (topic_name, attributes)
+        OFFSET 0) AS r
+  WHERE coalesce(produce_invalid_json(attributes), outbox_refusal(topic_name, '', outbox_attributes(CAST(attributes AS jsonb)), NULL)) IS NULL
 ),
-checked AS MATERIALIZED (
+-- OFFSET 0 has each value computed once. Unlike MATERIALIZED, it does not copy the payloads.
+checked AS (
   SELECT p.*,
          CASE
            WHEN coalesce(btrim(p.event_key), '') = '' THEN 'event_key is NULL or blank'
            -- PostgreSQL has no NUL in texts; it arrives as its symbol.
            WHEN concat(p.event_key, p.attributes, p.ordering_key) LIKE '%' || chr(9216) || '%' THEN 'a column contains a NUL character'
+           WHEN (p.topic_name, coalesce(p.attributes, '{}')) IN (TABLE valid)
+                AND octet_length(p.payload) < 1000000 AND coalesce(octet_length(p.ordering_key), 0) < 1000 THEN NULL
            ELSE coalesce(produce_invalid_json(p.attributes),
                          outbox_refusal(p.topic_name, p.payload, outbox_attributes(CAST(p.attributes AS jsonb)), p.ordering_key))
-         END AS refusal
-  FROM page AS p
+         END AS refusal,
+         outbox_event_id(p.topic_name, p.source, p.event_key) AS id,
+         substr(sha256(p.payload), 1, 16) AS payload_hash
+  FROM (SELECT r.line, r.event_key, r.payload, r.attributes, nullif(r.ordering_key, '') AS ordering_key, r.watermark,
+               coalesce(r.topic_name, :#${properties:topic.name}) AS topic_name,
+               CAST(:#${properties:twinbox.source} AS text) AS source
+        FROM unnest(CAST(:#event_key AS text[]), CAST(:#payload AS bytea[]), CAST(:#attributes AS text[]),
+                    CAST(:#ordering_key AS text[]), CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[]))
+             WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, watermark, line)) AS p
+  OFFSET 0
 ),
-identified AS MATERIALIZED (
-  SELECT c.*, outbox_event_id(c.topic_name, c.source, c.event_key) AS id
+page AS MATERIALIZED (
+  SELECT c.*,
+         CASE WHEN c.refusal IS NULL THEN CAST(c.attributes AS jsonb) END AS parsed,
+         coalesce((SELECT o.payload_hash FROM pubsub_outbox AS o WHERE o.id = c.id),
+                  (SELECT d.payload_hash FROM pubsub_outbox_done AS d WHERE d.id = c.id)) AS known_hash
   FROM checked AS c
-  WHERE c.refusal IS NULL
-),
-events AS MATERIALIZED (
-  SELECT i.*,
-         coalesce((SELECT o.payload_hash FROM pubsub_outbox AS o WHERE o.id = i.id),
-                  (SELECT d.payload_hash FROM pubsub_outbox_done AS d WHERE d.id = i.id)) AS known_hash
-  FROM identified AS i
 ),
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)
-  SELECT id, topic_name, source, payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key
-  FROM events
-  WHERE known_hash IS NULL
+  SELECT id, topic_name, source, payload, outbox_attributes(parsed), ordering_key
+  FROM page
+  -- The setting spares the outbox's trigger a second check.
+  WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
   -- Only an ordering key needs the order of the rows. By id, two runs that queue the same rows cannot deadlock.
   ORDER BY CASE WHEN ordering_key IS NULL THEN id END, line
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING
@@ -44,7 +51,8 @@ changed AS (
   INSERT INTO produce_changed AS k (id, topic_name, source, event_key, known_hash, payload_hash)
   SELECT DISTINCT ON (e.id) e.id, e.topic_name, e.source, e.event_key, e.first_hash, e.payload_hash
   FROM (SELECT *, coalesce(known_hash, first_value(payload_hash) OVER (PARTITION BY id ORDER BY line)) AS first_hash
-        FROM events) AS e
+        FROM page
+        WHERE refusal IS NULL) AS e
   WHERE e.payload_hash <> e.first_hash
   ORDER BY e.id, e.line DESC
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
@@ -56,7 +64,7 @@ rejected AS (
   SELECT DISTINCT ON (j.id) j.*
   FROM (SELECT CAST(md5(concat_ws(chr(31), topic_name, source, event_key, payload_hash, attributes)) AS uuid) AS id,
                topic_name, source, event_key, refusal, payload, attributes, ordering_key
-        FROM checked
+        FROM page
         WHERE refusal IS NOT NULL) AS j
   ON CONFLICT ON CONSTRAINT produce_reject_pkey
   DO UPDATE SET reason = excluded.reason, last_seen_at = now()

@@ -2,7 +2,7 @@
     id: produce
     description: Copies new rows of the topic's query from BigQuery into the outbox
     note: >-
-      Each page of rows is committed on its own, and the watermark moves after the last one. A run that fails or dies is simply run
+      Rows are committed page by page, and the watermark moves after the last one. A run that fails or dies is simply run
       again: it reads the same rows, and event ids are computed from the rows, so no event is queued twice.
     from:
       id: produce-call
@@ -38,14 +38,17 @@
                           simple:
                             expression: "${variable.pages.hasNext}"
                         steps:
-                          - setBody:
+                          - split:
                               id: produce-next-page
+                              parallelProcessing: true
+                              synchronous: true
                               expression:
                                 simple:
-                                  expression: "${variable.pages.next}"
-                          - to:
-                              id: produce-queue-events
-                              uri: sql:classpath:sql/produce/queue-events.sql
+                                  expression: "${variable.pages.nextInParts}"
+                              steps:
+                                - to:
+                                    id: produce-queue-events
+                                    uri: sql:classpath:sql/produce/queue-events.sql
                     - to:
                         id: produce-advance-watermark
                         uri: sql:classpath:sql/produce/advance-watermark.sql

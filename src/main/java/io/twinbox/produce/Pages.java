@@ -1,105 +1,82 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.Field;
+import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.FieldValue;
-import com.google.cloud.bigquery.FieldValueList;
-import com.google.cloud.bigquery.Schema;
 import com.google.cloud.bigquery.StandardSQLTypeName;
-import com.google.cloud.bigquery.TableResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
-/**
- * The result of a query. Each page is a map of columns, as arrays that PostgreSQL can unnest. While
- * the route queues a page, the next one is fetched.
- */
+/** The result of a query. Each page is a map of columns, as arrays that PostgreSQL can unnest. */
 public final class Pages implements Iterator<Map<String, Object>> {
 
-  private final Function<String, TableResult> source;
-  private final Executor executor;
-  private CompletableFuture<Page> next;
+  private static final int MIN_ROWS_TO_SPLIT = 200;
 
+  private final ReadAhead pages;
+  private final List<String> names;
   private final Progress progress;
 
-  private record Page(Map<String, Object> columns, String nextToken, long rows, long totalRows) {}
-
-  /**
-   * @param source returns the page of a token; the first one's is null
-   */
-  Pages(Function<String, TableResult> source, Executor executor, Progress progress) {
-    this.source = source;
+  Pages(ReadAhead pages, FieldList columns, Progress progress) {
+    this.pages = pages;
+    this.names = columns.stream().map(Field::getName).toList();
     this.progress = progress;
-    this.executor = executor;
-    this.next = fetch(null);
   }
 
-  /** True at first: an empty result has one empty page. */
   @Override
   public boolean hasNext() {
-    return next != null;
+    return pages.hasNext();
   }
 
   @Override
   public Map<String, Object> next() {
-    try {
-      Page page = next.join();
-      next = page.nextToken() == null ? null : fetch(page.nextToken());
-      progress.add(page.rows(), page.totalRows());
-      return page.columns();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    return arrays(nextRows());
+  }
+
+  /**
+   * Returns the next page in parts that can be queued side by side. A page with ordering keys stays
+   * whole. Rows with the same event key stay together, so that the first of them is the one sent.
+   */
+  public List<Map<String, Object>> nextInParts() {
+    List<Object[]> rows = nextRows();
+    int eventKey = names.indexOf("event_key");
+    int orderingKey = names.indexOf("ordering_key");
+    if (rows.size() < MIN_ROWS_TO_SPLIT
+        || (orderingKey >= 0 && rows.stream().anyMatch(row -> row[orderingKey] != null))) {
+      return List.of(arrays(rows));
     }
+    return rows.stream()
+        .collect(Collectors.partitioningBy(row -> Objects.hashCode(row[eventKey]) % 2 == 0))
+        .values()
+        .stream()
+        .map(this::arrays)
+        .toList();
   }
 
-  private CompletableFuture<Page> fetch(String token) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          TableResult page = source.apply(token);
-          List<FieldValueList> rows =
-              StreamSupport.stream(page.getValues().spliterator(), false).toList();
-          return new Page(
-              columns(page.getSchema(), rows),
-              page.hasNextPage() ? page.getNextPageToken() : null,
-              rows.size(),
-              page.getTotalRows());
-        },
-        executor);
+  private List<Object[]> nextRows() {
+    ReadAhead.Page page = pages.next();
+    progress.add(page.rows().size(), page.totalRows());
+    return page.rows();
   }
 
-  private static Map<String, Object> columns(Schema schema, List<FieldValueList> rows) {
-    Map<String, Object> columns = new HashMap<>();
+  private Map<String, Object> arrays(List<Object[]> rows) {
+    Map<String, Object> arrays = new HashMap<>();
     // Columns that the query does not have are NULL.
-    TopicQuery.COLUMNS.keySet().forEach(name -> columns.put(name, null));
-    int index = 0;
-    for (Field field : schema.getFields()) {
-      int i = index++;
-      columns.put(field.getName(), column(field, rows.stream().map(row -> row.get(i))));
+    TopicQuery.COLUMNS.keySet().forEach(name -> arrays.put(name, null));
+    for (int i = 0; i < names.size(); i++) {
+      int index = i;
+      String name = names.get(i);
+      Stream<Object> values = rows.stream().map(row -> row[index]);
+      arrays.put(
+          name,
+          name.equals("payload") ? values.toArray(byte[][]::new) : values.toArray(String[]::new));
     }
-    return columns;
-  }
-
-  private static Object[] column(Field field, Stream<FieldValue> values) {
-    return switch (field.getName()) {
-      case "payload" -> values.map(v -> payload(field, v)).toArray(byte[][]::new);
-      case "watermark" ->
-          values
-              .map(v -> v.isNull() ? null : v.getTimestampInstant().toString())
-              .toArray(String[]::new);
-      // PostgreSQL has no NUL in texts. queue-events.sql rejects rows with its symbol.
-      default ->
-          values
-              .map(v -> v.isNull() ? null : v.getStringValue().replace('\0', '\u2400'))
-              .toArray(String[]::new);
-    };
+    return arrays;
   }
 
   /** Returns a message's data: BYTES as they are, a STRING as UTF-8, and null for NULL. */

@@ -1,21 +1,21 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.BigQuery;
-import com.google.cloud.bigquery.BigQuery.TableDataListOption;
 import com.google.cloud.bigquery.BigQueryError;
 import com.google.cloud.bigquery.BigQueryException;
+import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.Job;
 import com.google.cloud.bigquery.JobId;
 import com.google.cloud.bigquery.JobInfo;
 import com.google.cloud.bigquery.JobStatistics.QueryStatistics;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.TableId;
-import com.google.cloud.bigquery.TableResult;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** A query that BigQuery has accepted in a dry run, which is free, and that can be run once. */
 public final class QueryJob {
@@ -25,9 +25,6 @@ public final class QueryJob {
       "BigQuery hides the byte count of this query, as it does for tables with row-level security."
           + " Rows are missing without an error unless a row access policy grants all of them to"
           + " this service account. See docs/query.md.";
-
-  /** Rows of 1 KB then fit into PostgreSQL's work_mem; larger pages go through temporary files. */
-  private static final int PAGE_ROWS = 2_000;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
   private static final int MAX_LABEL_LENGTH = 63;
@@ -79,21 +76,17 @@ public final class QueryJob {
     return done;
   }
 
-  /** Returns what fetches a page of the result by its token. */
-  Function<String, TableResult> pages(
-      Job done, Function<BigQueryException, RuntimeException> explanation) {
+  /** Begins to read the result. */
+  Pages pages(
+      Job done, Function<BigQueryException, RuntimeException> explanation, Progress progress) {
     TableId result = ((QueryJobConfiguration) done.getConfiguration()).getDestinationTable();
-    return token -> {
-      try {
-        return bigQuery.listTableData(
-            result,
-            plan.getSchema(),
-            TableDataListOption.pageSize(PAGE_ROWS),
-            TableDataListOption.pageToken(token));
-      } catch (BigQueryException e) {
-        throw explanation.apply(e);
-      }
-    };
+    FieldList columns = plan.getSchema().getFields();
+    ResultTable source = new ResultTable(bigQuery.getOptions(), result, columns, explanation);
+    // Needs no shutdown, because each thread ends with its page.
+    SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("bigquery-page-");
+    threads.setDaemon(true);
+    threads.setConcurrencyLimit(ReadAhead.PAGES);
+    return new Pages(new ReadAhead(source, threads), columns, progress);
   }
 
   /**

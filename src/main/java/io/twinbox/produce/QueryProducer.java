@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
 import org.apache.camel.Endpoint;
 import org.apache.camel.Exchange;
 import org.apache.camel.support.DefaultProducer;
@@ -40,29 +39,12 @@ class QueryProducer extends DefaultProducer {
   private final BigQuery bigQuery;
   private final Path file;
   private final String topic;
-  private ExecutorService reader;
 
   QueryProducer(Endpoint endpoint, BigQuery bigQuery, Path file, String topic) {
     super(endpoint);
     this.bigQuery = bigQuery;
     this.file = file;
     this.topic = topic;
-  }
-
-  @Override
-  protected void doStart() throws Exception {
-    super.doStart();
-    reader =
-        getEndpoint()
-            .getCamelContext()
-            .getExecutorServiceManager()
-            .newCachedThreadPool(this, "BigQueryPages");
-  }
-
-  @Override
-  protected void doStop() throws Exception {
-    getEndpoint().getCamelContext().getExecutorServiceManager().shutdownNow(reader);
-    super.doStop();
   }
 
   @Override
@@ -91,11 +73,7 @@ class QueryProducer extends DefaultProducer {
       exchange.setVariable("bytesBilled", billed);
       exchange
           .getMessage()
-          .setBody(
-              new Pages(
-                  job.pages(done, e -> query.explain(e, READ_LESS)),
-                  reader,
-                  new Progress(log::info)));
+          .setBody(job.pages(done, e -> query.explain(e, READ_LESS), new Progress(log::info)));
     } catch (BigQueryException e) {
       if (job != null && job.failedForFree()) {
         exchange.setVariable("bytesBilled", 0L);

@@ -14,7 +14,8 @@ final class RetryTransientErrors extends BasicResultRetryAlgorithm<Object> {
     if (failure instanceof HttpResponseException answer) {
       return answer.getStatusCode() >= 500
           || answer.getStatusCode() == 429
-          || String.valueOf(answer.getContent()).contains("ateLimitExceeded");
+          || String.valueOf(answer.getContent()).contains("ateLimitExceeded")
+          || String.valueOf(answer.getContent()).contains("quota for tabledata.list");
     }
     return failure instanceof IOException;
   }

@@ -58,10 +58,7 @@ public final class SourceRows {
                 ? QueryJob.ROW_LEVEL_SECURITY
                 : "BigQuery will process %,d bytes for the rows from %s on."
                     .formatted(bytes, since));
-        new Pages(
-                job.pages(job.run(), e -> query.explain(e, READ_LESS)),
-                Runnable::run,
-                new Progress(report))
+        job.pages(job.run(), e -> query.explain(e, READ_LESS), new Progress(report))
             .forEachRemaining(pages);
       } catch (BigQueryException e) {
         throw query.explain(e, READ_LESS);

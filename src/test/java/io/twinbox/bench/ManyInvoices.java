@@ -2,35 +2,58 @@ package io.twinbox.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * A BigQuery whose query returns any number of invoice events, and takes little of the processor.
- * The local BigQuery computes one page of the result. This repeats it with other invoice numbers.
+ * The local BigQuery computes one row of the result. This repeats it with other invoice numbers.
  */
 final class ManyInvoices implements AutoCloseable {
 
-  static final int PAGE_ROWS = 2_000;
+  /** BigQuery ends a page here. */
+  private static final int PAGE_BYTES = 10_000_000;
 
   private final LocalBigQuery bigQuery = LocalBigQuery.start("promises");
   private final HttpClient client = HttpClient.newHttpClient();
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private final int rows;
-  private String firstPage;
+  private final int smallRows;
+  private final Duration perPage;
+  private volatile List<byte[]> small;
+  private volatile List<byte[]> large;
+  private volatile Instant firstRequest;
 
-  ManyInvoices(int rows) throws IOException {
+  /**
+   * @param smallRows how many of the rows have about 400 bytes. Those after them have 1 MB
+   */
+  ManyInvoices(int rows, int smallRows, Duration perPage) throws IOException {
     this.rows = rows;
-    bigQuery.addInvoices(PAGE_ROWS);
+    this.smallRows = smallRows;
+    this.perPage = perPage;
+    bigQuery.addInvoices(1);
     server.createContext("/", this::handle);
+    server.setExecutor(threads);
     server.start();
   }
 
@@ -38,10 +61,15 @@ final class ManyInvoices implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
+  /** When the first page was asked for. */
+  Instant firstRequest() {
+    return firstRequest;
+  }
+
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       boolean data = exchange.getRequestURI().getPath().endsWith("/data");
-      byte[] body = (data ? page(exchange) : forward(exchange)).getBytes(UTF_8);
+      byte[] body = data ? page(exchange) : forward(exchange).getBytes(UTF_8);
       exchange.getResponseHeaders().set("Content-Type", "application/json; charset=UTF-8");
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
@@ -50,18 +78,48 @@ final class ManyInvoices implements AutoCloseable {
     }
   }
 
-  private String page(HttpExchange exchange) throws IOException, InterruptedException {
-    var query = UriComponentsBuilder.fromUri(exchange.getRequestURI()).build().getQueryParams();
-    int from = Integer.parseInt(query.toSingleValueMap().getOrDefault("pageToken", "0"));
-    if (from == 0) {
-      firstPage = forward(exchange);
+  private byte[] page(HttpExchange exchange) throws IOException, InterruptedException {
+    if (firstRequest == null) {
+      String row = new ObjectMapper().readTree(forward(exchange)).at("/rows/0").toString();
+      small = parts(row);
+      large = parts(row.replace("EUR", letters(1_000_000)));
+      firstRequest = Instant.now();
     }
-    int next = from + PAGE_ROWS;
-    return firstPage
-        .replace("INV-", "INV-" + from + "-")
-        .replace(
-            "\"totalRows\":\"" + PAGE_ROWS,
-            (next < rows ? "\"pageToken\":\"" + next + "\"," : "") + "\"totalRows\":\"" + rows);
+    long due = System.nanoTime() + perPage.toNanos();
+    Map<String, String> query =
+        UriComponentsBuilder.fromUri(exchange.getRequestURI())
+            .build()
+            .getQueryParams()
+            .toSingleValueMap();
+    int from = Integer.parseInt(query.get("startIndex"));
+    int to = Math.min(rows, from + Integer.parseInt(query.get("maxResults")));
+    ByteArrayOutputStream page = new ByteArrayOutputStream(2_000_000);
+    page.writeBytes("{\"totalRows\":\"%d\",\"rows\":[".formatted(rows).getBytes(UTF_8));
+    for (int i = from; i < to && page.size() < PAGE_BYTES; i++) {
+      byte[] number = ("INV-" + i + "-").getBytes(UTF_8);
+      byte[] before = i == from ? new byte[0] : new byte[] {','};
+      for (byte[] part : i < smallRows ? small : large) {
+        page.writeBytes(before);
+        page.writeBytes(part);
+        before = number;
+      }
+    }
+    page.writeBytes("]}".getBytes(UTF_8));
+    TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+    return page.toByteArray();
+  }
+
+  /** What stands around the invoice numbers of a row. */
+  private static List<byte[]> parts(String row) {
+    return Stream.of(row.split("INV-")).map(part -> part.getBytes(UTF_8)).toList();
+  }
+
+  /** Letters that do not compress. */
+  private static String letters(int length) {
+    return new Random(1)
+        .ints(length, 'a', 'z' + 1)
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
   }
 
   private String forward(HttpExchange exchange) throws IOException, InterruptedException {
@@ -79,6 +137,7 @@ final class ManyInvoices implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    threads.shutdownNow();
     bigQuery.close();
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts processes with the JVM options of their pods in {@code k8s/}, and measures them. */
 final class Pod {
@@ -27,6 +28,8 @@ final class Pod {
     if (!name.equals("consume")) {
       command.add("-XX:TieredStopAtLevel=1");
     }
+    // For example -XX:StartFlightRecording=filename=pod.jfr
+    Optional.ofNullable(System.getenv("POD_OPTION")).ifPresent(command::add);
     try {
       String libraries = Files.readString(Path.of("target/runtime-classpath.txt")).strip();
       command.addAll(List.of("-cp", classes + File.pathSeparator + libraries, main.getName()));

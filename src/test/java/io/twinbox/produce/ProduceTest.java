@@ -92,6 +92,24 @@ class ProduceTest extends ProduceFixture {
     assertThat(watermark()).isEqualTo("2026-03-01 10:00:06");
   }
 
+  @Test
+  void rowsWithTheSameAttributesAreStillCheckedOneByOne() {
+    rows(4);
+    query(
+        """
+        SELECT event_key, updated_at AS watermark, '{}' AS attributes,
+               IF(payload = '1', NULL, payload) AS payload,
+               IF(payload = '2', REPEAT('x', 1025), 'short') AS ordering_key,
+               IF(payload = '3', 'google', NULL) AS topic_name
+        FROM shop.%s
+        WHERE updated_at >= @since AND updated_at < @until
+        """
+            .formatted(table));
+    run();
+    assertThat(queued()).containsExactly("0");
+    assertThat(lastRun()).containsEntry("rows_rejected", 3L);
+  }
+
   private void attributes(String key, String attributes) {
     json(
         "{\"event_key\": \"%s\", \"payload\": \"%s\", \"attributes\": \"%s\", \"updated_at\": \"2026-03-01T10:00:04Z\"}"
@@ -237,16 +255,53 @@ class ProduceTest extends ProduceFixture {
   }
 
   @Test
-  void aPageThatCannotBeQueuedEndsTheRunBeforeTheRestIsFetched() {
+  void rowsKeepTheirOrderWhileBigQueryShortensPagesAndLimitsTheRate() {
+    query(
+        """
+        SELECT CAST(i AS STRING) AS event_key, CAST(i AS STRING) AS payload, 'one' AS ordering_key, @since AS watermark
+        FROM UNNEST(GENERATE_ARRAY(0, 1499)) AS i
+        WHERE @since < @until
+        ORDER BY i
+        """);
+    bigQuery.faults().pageRows(300);
+    bigQuery.faults().rowsPerSecond(800);
+    run();
+    assertThat(queued())
+        .containsExactlyElementsOf(IntStream.range(0, 1_500).mapToObj(String::valueOf).toList());
+  }
+
+  /** The keys 0 and 1 are in different parts of the page. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void aLargePageFailsWithEitherOfItsPartsAndSendsTheFirstRowOfEachKey(String failing) {
+    query(
+        """
+        SELECT CAST(MOD(i, 150) AS STRING) AS event_key, CAST(i AS STRING) AS payload, @since AS watermark
+        FROM UNNEST(GENERATE_ARRAY(0, 299)) AS i
+        WHERE @since < @until
+        ORDER BY i
+        """);
+    whenQueued(
+        "IF EXISTS (SELECT FROM pubsub_outbox WHERE payload = '%s' AND CAST(xmin AS text) = CAST(pg_current_xact_id() AS text)) THEN RAISE 'disk full'; END IF"
+            .formatted(failing),
+        () ->
+            assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("disk full"));
+    assertThat(queued()).as("the other part").isNotEmpty().doesNotContain(failing);
+    assertThat((String) lastRun().get("error")).startsWith("ERROR: disk full");
+    run();
+    assertThat(queued())
+        .containsExactlyInAnyOrderElementsOf(
+            IntStream.range(0, 150).mapToObj(String::valueOf).toList());
+    assertThat(lastRun()).containsEntry("rows_read", 300L).containsEntry("rows_changed", 150L);
+  }
+
+  @Test
+  void aPageThatCannotBeQueuedEndsTheRun() {
     rows(30);
-    bigQuery.faults().pageRows(2);
-    long before = bigQuery.faults().calls(Call.TABLE_DATA);
     whenQueued(
         "RAISE EXCEPTION 'disk full'",
         () ->
             assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("disk full"));
-    // This page, and the one that was fetched meanwhile.
-    assertThat(bigQuery.faults().calls(Call.TABLE_DATA)).isLessThanOrEqualTo(before + 2);
     assertThat((String) lastRun().get("error")).startsWith("ERROR: disk full");
     assertThat(lastRun()).containsEntry("bytes_billed", BILLED);
     assertThat(watermark()).isEqualTo("1970-01-01 00:00:00");

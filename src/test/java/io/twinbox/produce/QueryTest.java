@@ -286,7 +286,8 @@ class QueryTest extends ProduceFixture {
     bigQuery.faults().answer(Call.INSERT_JOB, 1);
     bigQuery.faults().cutConnection(Call.INSERT_JOB, 1);
     bigQuery.faults().fail(Call.QUERY_RESULTS, 1, 403, "rateLimitExceeded");
-    bigQuery.faults().fail(Call.TABLE_DATA, 1, 500, "internalError");
+    bigQuery.faults().fail(Call.TABLE_DATA, 1, 403, "rateLimitExceeded");
+    bigQuery.faults().cutConnection(Call.TABLE_DATA, 1);
     run();
     assertThat(queued()).hasSize(3);
     assertThat(lastRun()).containsEntry("bytes_billed", BILLED);

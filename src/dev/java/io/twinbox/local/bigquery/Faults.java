@@ -19,12 +19,17 @@ public final class Faults {
     TABLE_DATA
   }
 
+  /** BigQuery's quota for tabledata.list. */
+  private static final int ROWS_PER_SECOND = 150_000;
+
   private static final ApiError NONE = new ApiError(200, "none", "");
   static final ApiError CUT = new ApiError(200, "cut", "");
 
   private final Map<Call, Queue<ApiError>> next = new EnumMap<>(Call.class);
   private final Map<Call, AtomicLong> calls = new EnumMap<>(Call.class);
   private final Queue<ApiError> jobErrors = new ConcurrentLinkedQueue<>();
+  private int rowsPerSecond = ROWS_PER_SECOND;
+  private long quotaUsedUntil = System.nanoTime();
   private volatile Duration latency = Duration.ZERO;
   private volatile Duration queryDuration = Duration.ZERO;
   private volatile int pageRows = Integer.MAX_VALUE;
@@ -99,6 +104,12 @@ public final class Faults {
     pageRows = atMost;
   }
 
+  /** Lowers the quota, as if other readers in the project used the rest. */
+  public synchronized void rowsPerSecond(int atMost) {
+    rowsPerSecond = atMost;
+    quotaUsedUntil = System.nanoTime();
+  }
+
   /**
    * Acts as if the tables had row-level security: what queries process and bill is left out, and an
    * account that no policy names gets no rows, and no error.
@@ -117,6 +128,7 @@ public final class Faults {
     latency = Duration.ZERO;
     queryDuration = Duration.ZERO;
     pageRows = Integer.MAX_VALUE;
+    rowsPerSecond(ROWS_PER_SECOND);
   }
 
   /** How many calls of a kind were made, including failed ones. */
@@ -133,6 +145,20 @@ public final class Faults {
       throw error;
     }
     return error == NONE ? null : error;
+  }
+
+  /** Rejects a page if earlier ones have used up the quota of the next second. */
+  synchronized void chargeRows(int rows) {
+    long now = System.nanoTime();
+    long ahead = Math.max(0, quotaUsedUntil - now);
+    if (ahead > 1_000_000_000L) {
+      throw new ApiError(
+          403,
+          "rateLimitExceeded",
+          "Exceeded rate limits: Your project exceeded quota for tabledata.list rows per second per"
+              + " project.");
+    }
+    quotaUsedUntil = now + ahead + rows * 1_000_000_000L / rowsPerSecond;
   }
 
   ApiError takeJobError() {

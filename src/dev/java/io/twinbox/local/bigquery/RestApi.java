@@ -29,6 +29,10 @@ import org.springframework.web.util.UriComponentsBuilder;
 /** The calls of BigQuery's REST API that Google's client makes for queries. */
 final class RestApi {
   private static final String LOCATION = "EU";
+
+  /** BigQuery ends a page here, however many rows were asked for. */
+  private static final long PAGE_BYTES = 10_000_000;
+
   private static final Pattern STATEMENT =
       Pattern.compile("(?:\\s|--.*|/\\*(?s:.*?)\\*/)*(\\w+)\\s*(\\w*)");
 
@@ -96,7 +100,9 @@ final class RestApi {
       // The anonymous table of a job is named after its id: .../tables/{table}/data
       case TABLE_DATA -> {
         Job job = job(path.get(path.size() - 2));
-        yield page(json(), job, job.await(0), parameters);
+        ObjectNode page = page(json(), job, job.await(0), parameters);
+        faults.chargeRows(page.path("rows").size());
+        yield page;
       }
     };
   }
@@ -234,18 +240,26 @@ final class RestApi {
     return rows == null ? json : page(json, job, rows, parameters);
   }
 
-  /** A page token is the number of the page's first row. */
+  /** A page token is the index of the page's first row. */
   private ObjectNode page(
       ObjectNode json, Job job, List<TableData.Row> rows, Map<String, String> parameters) {
     json.set("schema", schema(job.query));
     json.put("totalRows", Integer.toString(rows.size()));
-    int from = Integer.parseInt(parameters.getOrDefault("pageToken", "0"));
+    int from =
+        Integer.parseInt(
+            parameters.getOrDefault("pageToken", parameters.getOrDefault("startIndex", "0")));
     long asked = Long.parseLong(parameters.getOrDefault("maxResults", "100000"));
     int to = (int) Math.min(rows.size(), from + Math.min(asked, faults.pageRows()));
     boolean int64 = Boolean.parseBoolean(parameters.get("formatOptions.useInt64Timestamp"));
     List<Type> types = List.copyOf(job.query.columns.values());
     ArrayNode page = json.putArray("rows");
+    long bytes = 0;
     for (TableData.Row row : rows.subList(from, to)) {
+      bytes += row.getSerializedSize();
+      if (bytes > PAGE_BYTES && !page.isEmpty()) {
+        to = from + page.size();
+        break;
+      }
       ArrayNode cells = page.addObject().putArray("f");
       for (int i = 0; i < types.size(); i++) {
         cells.addObject().put("v", text(types.get(i), row.getCell(i), int64));

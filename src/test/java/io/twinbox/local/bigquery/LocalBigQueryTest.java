@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.cloud.NoCredentials;
 import com.google.cloud.bigquery.BigQuery;
+import com.google.cloud.bigquery.BigQuery.TableDataListOption;
 import com.google.cloud.bigquery.BigQueryException;
 import com.google.cloud.bigquery.BigQueryOptions;
 import com.google.cloud.bigquery.FieldValueList;
+import com.google.cloud.bigquery.Job;
+import com.google.cloud.bigquery.JobInfo;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.QueryParameterValue;
+import com.google.cloud.bigquery.TableId;
 import io.twinbox.local.InvoicesSample;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -69,6 +73,22 @@ class LocalBigQueryTest {
     }
     assertThat(rows).hasSize(ROWS);
     assertThat(sum).isEqualByComparingTo(InvoicesSample.sumOfTotals(ROWS));
+  }
+
+  @Test
+  void pagesEndAfterTenMegabytesAndRowsPerSecondAreLimited() throws Exception {
+    String sql = "SELECT REPEAT('x', 900000) FROM UNNEST(GENERATE_ARRAY(1, 20))";
+    Job job = client.create(JobInfo.of(QueryJobConfiguration.of(sql))).waitFor();
+    TableId result = job.<QueryJobConfiguration>getConfiguration().getDestinationTable();
+    local.faults().rowsPerSecond(1);
+    try {
+      assertThat(client.listTableData(result, TableDataListOption.startIndex(1)).getValues())
+          .hasSize(11);
+      assertThatThrownBy(() -> local.faults().chargeRows(1))
+          .hasMessageContaining("rows per second");
+    } finally {
+      local.faults().clear();
+    }
   }
 
   @Test
