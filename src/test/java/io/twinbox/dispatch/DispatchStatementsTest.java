@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -45,15 +46,30 @@ class DispatchStatementsTest extends OutboxTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"force_custom_plan", "force_generic_plan"})
-  void aClaimReadsFewRowsEvenWithStaleStatistics(String planCacheMode) {
-    jdbc.execute("ANALYZE");
-    insert(20_000, null);
+  @ValueSource(strings = {"before", "during", "between", "after"})
+  void aClaimReadsFewRowsEvenWithStaleStatistics(String vacuum) throws SQLException {
+    jdbc.execute("ALTER TABLE pubsub_outbox SET (autovacuum_enabled = off)");
+    jdbc.execute("ALTER TABLE pubsub_outbox_queue SET (autovacuum_enabled = off)");
+    Consumer<String> moment =
+        now ->
+            jdbc.execute(
+                now.equals(vacuum) ? "VACUUM ANALYZE pubsub_outbox, pubsub_outbox_queue" : "");
+    moment.accept("before");
+    dispatcher.execute(
+        "INSERT INTO pubsub_outbox (topic_name, payload) SELECT 'orders', 'x' FROM generate_series(1, 20000)");
+    moment.accept("during");
+    connection.commit();
+    moment.accept("between");
     insertForKeys(20_000, 2_000);
-    dispatcher.execute("SET plan_cache_mode = " + planCacheMode);
+    moment.accept("after");
 
-    assertThat(rowsReadByAClaim())
-        .allSatisfy((file, rows) -> assertThat(rows).isLessThanOrEqualTo(2_000));
+    for (String plan : List.of("force_custom_plan", "force_generic_plan")) {
+      dispatcher.execute("SET plan_cache_mode = " + plan);
+      assertThat(rowsReadByAClaim())
+          .as(plan)
+          .allSatisfy((file, rows) -> assertThat(rows).isLessThanOrEqualTo(2_000));
+      connection.rollback();
+    }
   }
 
   @Test
