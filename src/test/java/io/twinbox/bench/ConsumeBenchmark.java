@@ -60,7 +60,7 @@ public class ConsumeBenchmark extends TwinboxTest {
 
   public static void main(String[] arguments) throws Exception {
     int messages = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 8_000;
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;
+    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
     Load usual = new Load(5_000, false);
     ConsumeBenchmark byHand = new ConsumeBenchmark().startByHand(false);
     ConsumeBenchmark twinbox = new ConsumeBenchmark().startTwinbox(false, 1);

@@ -3,13 +3,14 @@ package io.twinbox.bench;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares produce, with the sample's query, with the limit: one INSERT … SELECT of the same events
@@ -24,49 +25,35 @@ public final class ProduceBenchmark extends TwinboxTest {
   /** Rows per second, and MiB. */
   private record Result(double rate, long memory) {}
 
-  private record Round(double rate, double limit) {
-    double ratio() {
-      return rate / limit;
-    }
-  }
-
   private ProduceBenchmark() throws IOException {
     freshServices();
+    FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topicDir);
   }
 
   public static void main(String[] arguments) throws Exception {
     ProduceBenchmark benchmark = new ProduceBenchmark();
-    String argument = arguments.length > 0 ? arguments[0] : "3";
-    if (argument.equals("memory")) {
-      benchmark.memory("200,000 rows", ROWS, ROWS);
+    if (List.of(arguments).contains("memory")) {
       benchmark.memory("2,000,000 rows", 10 * ROWS, 10 * ROWS);
-      benchmark.memory("1,000 rows of 1 MB", 1_000, 0);
-      benchmark.memory("10,000 small rows, then 1,000 of 1 MB", 11_000, 10_000);
+      benchmark.memory("500 rows of 1 MB", 500, 0);
+      benchmark.memory("10,000 small rows, then 500 of 1 MB", 10_500, 10_000);
     } else {
-      benchmark.compare(Duration.ZERO, Integer.parseInt(argument));
-      benchmark.compare(FAR, Integer.parseInt(argument));
+      benchmark.compare("Instant pages", Duration.ZERO);
+      benchmark.compare("400 ms a page", FAR);
+      String query = Files.readString(benchmark.topicDir.resolve("query.sql"));
+      benchmark.topicFile(
+          "query.sql", query.replace("SELECT", "SELECT invoice.invoice_id AS ordering_key,"));
+      benchmark.compare("400 ms a page, ordering keys", FAR);
     }
     benchmark.stopEverything();
     System.exit(0);
   }
 
-  private void compare(Duration perPage, int rounds) throws IOException {
-    List<Round> results = new ArrayList<>();
-    for (int round = 0; round < rounds; round++) {
-      results.add(new Round(produce(ROWS, ROWS, perPage).rate(), limit()));
-    }
-    results.sort(Comparator.comparing(Round::ratio));
-    Round median = results.get(rounds / 2);
+  private void compare(String name, Duration perPage) throws IOException {
+    Result result = produce(ROWS, ROWS, perPage);
+    double limit = limit();
     System.out.printf(
-        "%d ms a page: limit %,.0f/s, produce %,.0f/s, ratio %.2f (%.2f to %.2f), payloads of %d bytes, load %.1f%n",
-        perPage.toMillis(),
-        median.limit(),
-        median.rate(),
-        median.ratio(),
-        results.get(0).ratio(),
-        results.get(rounds - 1).ratio(),
-        jdbc.queryForObject("SELECT avg(octet_length(payload)) FROM pubsub_outbox", Long.class),
-        Pod.machineLoad());
+        "%s: limit %,.0f/s, produce %,.0f/s, ratio %.2f, at most %d MiB, load %.1f%n",
+        name, limit, result.rate(), result.rate() / limit, result.memory(), Pod.machineLoad());
   }
 
   private void memory(String name, int rows, int smallRows) throws IOException {
@@ -81,7 +68,6 @@ public final class ProduceBenchmark extends TwinboxTest {
     try (ManyInvoices bigQuery = new ManyInvoices(rows, smallRows, perPage);
         TwinboxProcess job =
             configure(Pod.twinbox("produce"), "produce")
-                .with("TWINBOX_TOPIC_DIR", "topics/invoices")
                 .with("BIGQUERY_EMULATOR_HOST", bigQuery.url())
                 .start()) {
       eventually()
