@@ -33,6 +33,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   /** Longer strings are not compared as numbers. */
   private static final int MAX_DIGITS = 100;
 
+  private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Pattern NEGATIVE = Pattern.compile("-[\\d.]+");
 
   /** Functions and conditions of Camel's that know whole numbers only. */
@@ -152,7 +153,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       case NOT_CONTAINS -> !holds(exchange, left, BinaryOperatorType.CONTAINS, right);
       case IN -> {
         // In 'EUR, USD', the space is not part of a value.
-        Object values = right instanceof String text ? text.replaceAll("\\s*,\\s*", ",") : right;
+        Object values = right instanceof String text ? COMMA.matcher(text).replaceAll(",") : right;
         yield contains(exchange, ObjectHelper.createIterator(values), left);
       }
       case CONTAINS ->

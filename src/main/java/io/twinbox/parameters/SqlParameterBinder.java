@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
@@ -73,12 +74,21 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
       if (types == null || types.error() != null || !types.isCurrent(database)) {
         types = new ParameterTypes(parameters, database);
       }
-      known = new Known(types, now);
+      known = new Known(types, now, new AtomicBoolean());
       return types;
     }
   }
 
-  private record Known(ParameterTypes types, long checkedAt) {}
+  private record Known(ParameterTypes types, long checkedAt, AtomicBoolean renewing) {
+
+    /** One thread is sent to check early. Otherwise all would stop to check at the same time. */
+    boolean isTrusted(long now) {
+      long age = now - checkedAt;
+      return types.error() == null
+          && age < TRUSTED_NANOS
+          && (age < TRUSTED_NANOS * 3 / 4 || renewing.getAndSet(true));
+    }
+  }
 
   /** Camel passes it from {@link #createPopulateIterator} to {@link #populateStatement}. */
   private record Arguments(Parsed statement, List<Object> values) {}
@@ -148,8 +158,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     Parsed statement = arguments.statement();
     Known known = statement.known;
     long now = nanoTime.getAsLong();
-    boolean isTrusted =
-        known != null && known.types.error() == null && now - known.checkedAt < TRUSTED_NANOS;
+    boolean isTrusted = known != null && known.isTrusted(now);
     ParameterTypes types = isTrusted ? known.types : statement.currentTypes(database, now);
     if (!new TypedValues(statement.parameters, types, values, database).bindTo(prepared)
         && isTrusted) {
