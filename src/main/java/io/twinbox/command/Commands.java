@@ -161,7 +161,7 @@ public final class Commands {
   }
 
   private static int exitCode(Throwable failure) {
-    if (SqlState.isTransient(failure)) {
+    if (SqlState.isTransient(failure) || failure instanceof Databases.UnreachableException) {
       return UNREACHABLE;
     }
     return SqlState.isDataException(failure) || failure instanceof IllegalArgumentException

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.SqlState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -20,6 +21,13 @@ import org.springframework.util.StringUtils;
 
 /** The databases that a command connects to. The outbox and the inbox may be in different ones. */
 final class Databases {
+
+  /** It has no cause, because that would bring advice about SPRING_DATASOURCE_URL. */
+  static final class UnreachableException extends RuntimeException {
+    UnreachableException(String message) {
+      super(message);
+    }
+  }
 
   private static final String INBOX = "twinbox.reconcile.inbox";
 
@@ -47,8 +55,11 @@ final class Databases {
     try {
       return dataSource(inboxUrl, INBOX).getConnection();
     } catch (SQLException e) {
-      throw new IllegalStateException(
-          "The consumer's database (TWINBOX_RECONCILE_INBOX_URL): " + Causes.describe(e));
+      String problem =
+          "The consumer's database (TWINBOX_RECONCILE_INBOX_URL): " + Causes.describe(e);
+      throw SqlState.isTransient(e)
+          ? new UnreachableException(problem)
+          : new IllegalStateException(problem);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.TwinboxApplication;
+import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
@@ -137,6 +138,19 @@ class ReconcileCommandTest extends TwinboxTest {
     assertThat(output.toString())
         .contains("\"pending\" : true")
         .endsWith("]" + System.lineSeparator());
+  }
+
+  @Test
+  void anUnreachableInboxIsNotSomethingToRepair() {
+    String nowhere = "jdbc:postgresql://127.0.0.1:%d/inbox".formatted(FreePort.next());
+    MockEnvironment settings = settings().withProperty("twinbox.reconcile.inbox.url", nowhere);
+    CommandLine line = Commands.line(settings, TwinboxApplication::run, null);
+    line.setErr(new PrintWriter(output));
+
+    assertThat(line.execute("reconcile", "--from=" + FROM)).isEqualTo(3);
+    assertThat(output.toString())
+        .contains("TWINBOX_RECONCILE_INBOX_URL")
+        .doesNotContain("SPRING_DATASOURCE");
   }
 
   @ParameterizedTest
