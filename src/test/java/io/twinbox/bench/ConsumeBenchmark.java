@@ -23,6 +23,8 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -47,6 +49,9 @@ public class ConsumeBenchmark extends TwinboxTest {
 
   private final Random random = new Random(1);
   private final HikariDataSource pool = new HikariDataSource();
+
+  /** Processor seconds of Java, which includes the local Pub/Sub, and of PostgreSQL. */
+  private final double[] used = new double[2];
 
   private ConsumeBenchmark() throws IOException {
     freshServices();
@@ -111,9 +116,11 @@ public class ConsumeBenchmark extends TwinboxTest {
       int messages,
       int rounds) {
     List<double[]> results = new ArrayList<>();
+    Arrays.fill(byHand.used, 0);
+    Arrays.fill(twinbox.used, 0);
     for (int round = 0; round < rounds; round++) {
-      double hand = byHand.rate(load, messages);
-      double ours = twinbox.rate(load, messages);
+      double hand = byHand.measure(load, messages);
+      double ours = twinbox.measure(load, messages);
       results.add(new double[] {ours / hand, hand, ours});
     }
     results.sort((one, other) -> Double.compare(one[0], other[0]));
@@ -127,6 +134,25 @@ public class ConsumeBenchmark extends TwinboxTest {
         results.get(0)[0],
         results.get(rounds - 1)[0],
         Pod.machineLoad());
+    double micros = 1e6 / rounds / messages;
+    System.out.printf(
+        "  Processor microseconds per message in Java and PostgreSQL: by hand %.0f and %.0f, Twinbox %.0f and %.0f%n",
+        byHand.used[0] * micros,
+        byHand.used[1] * micros,
+        twinbox.used[0] * micros,
+        twinbox.used[1] * micros);
+  }
+
+  private double measure(Load load, int messages) {
+    List<Long> sessions = jdbc.queryForList("SELECT pid FROM pg_stat_activity", Long.class);
+    Map<Long, Double> before = new HashMap<>();
+    sessions.forEach(pid -> before.put(pid, Pod.processorSeconds(pid)));
+    double java = Pod.processorSeconds(ProcessHandle.current().pid());
+    double rate = rate(load, messages);
+    used[0] += Pod.processorSeconds(ProcessHandle.current().pid()) - java;
+    // A session that has ended meanwhile reports 0.
+    before.forEach((pid, seconds) -> used[1] += Math.max(0, Pod.processorSeconds(pid) - seconds));
+    return rate;
   }
 
   /** Messages per second by the database's clock, without the first tenth. */

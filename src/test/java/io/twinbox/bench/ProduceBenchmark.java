@@ -14,7 +14,7 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares produce, with the sample's query, with the limit: one INSERT … SELECT of the same events
- * into the same tables. The argument is the number of rounds, or {@code memory} for large results.
+ * into the same tables. With the argument {@code memory}, it reads large results.
  */
 public final class ProduceBenchmark extends TwinboxTest {
 

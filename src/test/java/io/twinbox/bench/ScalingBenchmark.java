@@ -62,14 +62,13 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   }
 
   private void run() throws IOException, InterruptedException {
-    addBacklog(0, 1);
     start();
-    eventually().until(() -> handledBy(0) > 0);
-    dropBacklog();
+    warmUp();
     keys().forEach(this::drain);
     for (int keys : keys()) {
       join(keys);
       if (pods.size() != 3) {
+        warmUp();
         keys().forEach(this::drain);
       }
     }
@@ -79,6 +78,14 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     String url = databaseUrl.replaceFirst(":\\d+/", ":" + database.port() + "/");
     pods.add(
         newPod().with("SPRING_DATASOURCE_URL", url + "?ApplicationName=pod" + pods.size()).start());
+  }
+
+  private void warmUp() {
+    int newest = pods.size() - 1;
+    long before = handledBy(newest);
+    addBacklog(0, 10);
+    eventually().until(() -> handledBy(newest) > before);
+    dropBacklog();
   }
 
   private long handled() {
@@ -119,7 +126,8 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   /** A pod has its share when it handles 80 % of an equal part for two seconds. */
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
-    addBacklog(keys, PATIENCE_SECONDS + 14);
+    // The running consume pods hold half a minute's work each.
+    addBacklog(keys, PATIENCE_SECONDS + 40);
     int pod = pods.size();
     start();
     long start = System.nanoTime();
