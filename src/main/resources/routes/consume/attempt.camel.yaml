@@ -15,7 +15,7 @@
                   ref: messageMemory
               - filter:
                   id: attempt-has-call
-                  description: If the topic has a call.camel.yaml
+                  description: If the consumer has a call.camel.yaml
                   expression:
                     ref:
                       expression: callBeforeTransaction

@@ -19,9 +19,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets one subscription at a time use a consumer's name. With two, as in a topic folder that was
- * copied, each event would take effect for one of them only. Processes of the other wait, because a
- * subscription may also have been renamed: then the old ones are about to end.
+ * Lets one subscription at a time use a consumer's name. With two, as in a consumer's folder that
+ * was copied, each event would take effect for one of them only. Processes of the other wait,
+ * because a subscription may also have been renamed: then the old ones are about to end.
  */
 @Component
 @ConditionalOnRouteSet("consume")

@@ -74,7 +74,7 @@ final class Delivery implements SafeCopyProperty {
    */
   boolean heldBack;
 
-  /** What has become of the topic's call. */
+  /** What has become of the consumer's call. */
   final CallOutcome call = new CallOutcome();
 
   /** Set and closed by {@link Traces}. */

@@ -24,8 +24,8 @@ import org.apache.camel.Expression;
 import org.springframework.stereotype.Component;
 
 /**
- * Finds the idempotency key of a message. Inboxes keep keys forever, so their format must never
- * change. The SQL function {@code inbox_message_key} computes the same key for repairs.
+ * Finds the key of a message. Inboxes keep keys forever, so their format must never change. The SQL
+ * function {@code inbox_message_key} computes the same key for repairs.
  */
 @Component
 @ConditionalOnRouteSet("consume")

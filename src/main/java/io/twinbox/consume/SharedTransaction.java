@@ -12,7 +12,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Applies several messages in one transaction, if the topic's {@code batch-size} asks for it.
+ * Applies several messages in one transaction, if the consumer's {@code batch-size} asks for it.
  *
  * <p>This is optimistic: if a message fails, or the commit does, all are rolled back, and the
  * caller applies them one by one.

@@ -239,7 +239,9 @@ abstract class ConsumeSpec extends TwinboxTest {
               .toList());
 
       eventually().until(() -> count("effect WHERE what LIKE 'other%'") == 100 && backlog() == 0);
-      assertThat(count("inbox_failing WHERE last_error LIKE '%Waiting for a lock%'")).isEqualTo(80);
+      assertThat(jdbc.queryForList("SELECT last_error FROM inbox_failing", String.class))
+          .hasSize(80)
+          .allMatch(error -> error.contains("Waiting for a lock"));
       assertThat(count("inbox_message WHERE attempts > 1")).as("1 while it is tried").isZero();
       // A retry that has had the whole lock-timeout
       String longest =
