@@ -34,6 +34,7 @@ import java.util.regex.Pattern;
  * part of the table after another. Others (joins, groups, ORDER BY) fail if the tables are larger.
  */
 final class Query {
+  private static final int MAX_BYTES = 4 * 1024 * 1024;
   private static final int PART_BYTES = 1024 * 1024;
 
   /** The result's columns and their types. */
@@ -160,6 +161,10 @@ final class Query {
     if (!rowByRow) {
       Map<String, TableData> tables = new HashMap<>();
       inputs.forEach((name, rows) -> tables.put(name, data(rows)));
+      if (tables.values().stream().mapToLong(TableData::getSerializedSize).sum() > MAX_BYTES) {
+        throw ApiError.invalidQuery(
+            "The local BigQuery can sort, join or group at most 4 MB of rows. Give it fewer rows");
+      }
       return GoogleSql.get().evaluate(query, tables).getRowList();
     }
     String table = inputs.keySet().iterator().next();

@@ -92,6 +92,15 @@ class LocalBigQueryTest {
   }
 
   @Test
+  void aTableThatIsTooLargeToSortIsNamedAsALocalLimit() {
+    local.createTable("shop", "large", "[{\"name\": \"text\", \"type\": \"STRING\"}]");
+    String row = "{\"text\": \"%s\"}".formatted("x".repeat(1_000_000));
+    local.append("shop", "large", List.of(row, row, row, row, row));
+    assertThatThrownBy(() -> query("SELECT text FROM shop.large ORDER BY text", 0, 0))
+        .hasMessageContaining("The local BigQuery can sort, join or group at most 4 MB");
+  }
+
+  @Test
   void aTimeRangeIsExactToTheMicrosecond() throws Exception {
     String latest = "SELECT MAX(updated_at) FROM `project.billing.invoices`";
     long micros = query(latest, 0, 0).get(0).get(0).getTimestampValue();
