@@ -1,5 +1,6 @@
 package io.twinbox.bench;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class Distance implements AutoCloseable {
 
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(new ThreadFactoryBuilder().setDaemon(true).build());
   private volatile Duration roundTrip = Duration.ZERO;
 
   Distance(int port) throws IOException {
@@ -40,7 +42,8 @@ final class Distance implements AutoCloseable {
   }
 
   private Void copy(Socket from, Socket to, boolean delayed) throws IOException {
-    ExecutorService writer = Executors.newSingleThreadExecutor();
+    ExecutorService writer =
+        Executors.newSingleThreadExecutor(new ThreadFactoryBuilder().setDaemon(true).build());
     try (to) {
       to.setTcpNoDelay(true);
       byte[] buffer = new byte[65_536];

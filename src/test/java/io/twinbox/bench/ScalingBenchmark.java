@@ -24,7 +24,7 @@ import org.springframework.util.FileSystemUtils;
 public abstract class ScalingBenchmark extends TwinboxTest {
 
   private static final Duration ROUND_TRIP = Duration.ofMillis(20);
-  private static final int PATIENCE_SECONDS = 36;
+  private static final int PATIENCE_SECONDS = 20;
 
   final List<TwinboxProcess> pods = new ArrayList<>();
   final Distance database;
@@ -126,21 +126,23 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   /** A pod has its share when it handles 80 % of an equal part for two seconds. */
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
-    // The running consume pods hold half a minute's work each.
-    addBacklog(keys, PATIENCE_SECONDS + 40);
+    // The new pod has to start, and the running consume pods hold half a minute's work each.
+    addBacklog(keys, PATIENCE_SECONDS + 50);
     int pod = pods.size();
     start();
     long start = System.nanoTime();
+    pods.get(pod).ready();
+    long ready = System.nanoTime();
     double share = 0;
-    while (share < 0.8 && System.nanoTime() - start < PATIENCE_SECONDS * 1e9) {
+    while (share < 0.8 && System.nanoTime() - ready < PATIENCE_SECONDS * 1e9) {
       long all = handled();
       long its = handledBy(pod);
       TimeUnit.SECONDS.sleep(2);
       share = (double) pods.size() * (handledBy(pod) - its) / Math.max(1, handled() - all);
     }
     System.out.printf(
-        "Pod %d, %,d keys: %.0f %% of an equal part, %.0f s after its process began%n",
-        pods.size(), keys, 100 * share, (System.nanoTime() - start) / 1e9);
+        "Pod %d, %,d keys: ready after %.0f s, %.0f %% of an equal part after %.0f s%n",
+        pods.size(), keys, (ready - start) / 1e9, 100 * share, (System.nanoTime() - start) / 1e9);
     dropBacklog();
   }
 
@@ -171,6 +173,8 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     @Override
     TwinboxProcess.Launch newPod() {
       return configure(Pod.twinbox("consume"), "consume")
+          // Four optimizing compilers would take both processors for minutes.
+          .with("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
           .with("PUBSUB_EMULATOR_HOST", "127.0.0.1:" + toPubSub.port());
     }
 
