@@ -42,8 +42,8 @@ queued AS (
   FROM page
   -- The setting spares the outbox's trigger a second check.
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
-  -- Only an ordering key needs the order of the rows. By id, two runs that queue the same rows cannot deadlock.
-  ORDER BY CASE WHEN ordering_key IS NULL THEN id END, line
+  -- Only a page with ordering keys needs the order of its rows. By id, two runs that queue the same rows cannot deadlock.
+  ORDER BY CASE WHEN NOT EXISTS (SELECT FROM page WHERE ordering_key IS NOT NULL) THEN id END, line
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING
   RETURNING id
 ),

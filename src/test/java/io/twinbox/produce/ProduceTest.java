@@ -296,6 +296,20 @@ class ProduceTest extends ProduceFixture {
   }
 
   @Test
+  void theFirstRowOfAKeyIsSentWhicheverOfThemHasAnOrderingKey() {
+    query(
+        """
+        SELECT CAST(MOD(i, 2) AS STRING) AS event_key, CAST(i AS STRING) AS payload,
+               IF(i IN (0, 3), 'one', NULL) AS ordering_key, @since AS watermark
+        FROM UNNEST([0, 1, 2, 3]) AS i
+        WHERE @since < @until
+        ORDER BY i
+        """);
+    run();
+    assertThat(queued()).containsExactly("0", "1");
+  }
+
+  @Test
   void aPageThatCannotBeQueuedEndsTheRun() {
     rows(30);
     whenQueued(
