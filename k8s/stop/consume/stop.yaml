@@ -1,7 +1,7 @@
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
-  name: no-pods
+  name: stop-consume
 target:
   kind: Deployment
   name: consume
@@ -13,7 +13,7 @@ patch: |-
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
-  name: pause-keda
+  name: pause-consume-scaler
 target:
   kind: ScaledObject
   name: consume

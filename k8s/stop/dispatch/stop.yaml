@@ -1,7 +1,7 @@
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
-  name: no-pods
+  name: stop-dispatch
 target:
   kind: Deployment
   name: dispatch
@@ -13,7 +13,7 @@ patch: |-
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
-  name: pause-keda
+  name: pause-dispatch-scaler
 target:
   kind: ScaledObject
   name: dispatch
@@ -22,7 +22,7 @@ patch: '{kind: Any, metadata: {name: any, annotations: {autoscaling.keda.sh/paus
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
-  name: suspend
+  name: suspend-produce
 target:
   kind: CronJob
   name: produce

@@ -62,23 +62,43 @@ class ShopManifestsTest {
 
   @Test
   void oneLineStopsAllConsumers(@TempDir Path folder) throws IOException {
-    Path overlay = ShopCopy.in(folder);
-    Path file = overlay.resolve("kustomization.yaml");
-    Files.writeString(
-        file,
-        Files.readString(file)
-            .replace("transformers:\n", "transformers:\n  - ../../../k8s/stop/consume\n"));
-
-    assertThat(
-            Rendered.from(overlay)
-                .ofKind("Deployment|ScaledObject")
-                .filter(m -> m.toString().matches(".*(\"replicas\":0|paused-replicas\":\"0).*"))
-                .map(m -> m.get("kind").asText() + " " + m.at("/metadata/name").asText()))
+    assertThat(stoppedBy(folder, "consume"))
         .containsExactly(
             "Deployment orders-billing-consume",
             "Deployment orders-warehouse-consume",
             "Deployment stock-purchasing-consume",
             "ScaledObject orders-warehouse-consume");
+  }
+
+  @Test
+  void twoLinesStopEverythingButMaintain(@TempDir Path folder) throws IOException {
+    assertThat(stoppedBy(folder, "consume", "dispatch"))
+        .containsExactlyInAnyOrderElementsOf(
+            shop.ofKind("Deployment|ScaledObject|CronJob")
+                .map(ShopManifestsTest::kindAndName)
+                .filter(name -> !name.endsWith("-maintain"))
+                .toList());
+  }
+
+  private static List<String> stoppedBy(Path folder, String... stops) throws IOException {
+    Path overlay = ShopCopy.in(folder);
+    Path file = overlay.resolve("kustomization.yaml");
+    for (String stop : stops) {
+      String line = "  - ../../../k8s/stop/" + stop + "\n";
+      Files.writeString(
+          file, Files.readString(file).replace("transformers:\n", "transformers:\n" + line));
+    }
+    return Rendered.from(overlay)
+        .ofKind("Deployment|ScaledObject|CronJob")
+        .filter(
+            m ->
+                m.toString().matches(".*(\"replicas\":0|paused-replicas\":\"0|\"suspend\":true).*"))
+        .map(ShopManifestsTest::kindAndName)
+        .toList();
+  }
+
+  private static String kindAndName(JsonNode manifest) {
+    return manifest.get("kind").asText() + " " + manifest.at("/metadata/name").asText();
   }
 
   @Test
