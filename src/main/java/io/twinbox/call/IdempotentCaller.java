@@ -58,7 +58,7 @@ public class IdempotentCaller {
     routeVersion = RouteVersion.of(file);
   }
 
-  public boolean areNeeded() {
+  public boolean hasRoute() {
     return routeVersion != null;
   }
 

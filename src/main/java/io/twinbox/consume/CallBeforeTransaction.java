@@ -43,7 +43,7 @@ class CallBeforeTransaction implements Predicate, Processor {
 
   @Override
   public boolean matches(Exchange exchange) {
-    return calls.areNeeded();
+    return calls.hasRoute();
   }
 
   @Override

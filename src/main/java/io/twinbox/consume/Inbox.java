@@ -86,7 +86,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (!(delivery.isNew == null ? takeKey(delivery) : delivery.isNew)) {
       return false;
     }
-    if (delivery.call.began == null && calls.areNeeded()) {
+    if (delivery.call.began == null && calls.hasRoute()) {
       throw new RetryException(Retry.SOON, "The call was left to another delivery of the message");
     }
     if (delivery.call.response != null) {
@@ -139,7 +139,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   }
 
   private void readCall(Map<String, Object> row, Delivery delivery) {
-    if (!calls.areNeeded() && row.get("is_open") instanceof Boolean isOpen) {
+    if (!calls.hasRoute() && row.get("is_open") instanceof Boolean isOpen) {
       delivery.call.ofRemovedRoute((String) row.get("answer"), isOpen);
     }
   }

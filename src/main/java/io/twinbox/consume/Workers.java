@@ -38,7 +38,7 @@ class Workers implements DisposableBean {
     this.deadLetters = deadLetters;
     this.log = log;
     lanes = new Lanes(calls.pace(), MessageMemory.FOR_HANDLERS);
-    count = calls.areNeeded() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
+    count = calls.hasRoute() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
     threads = Executors.newFixedThreadPool(count, new CustomizableThreadFactory("consume-"));
     for (int i = 0; i < count; i++) {
       threads.execute(this::work);
@@ -62,7 +62,7 @@ class Workers implements DisposableBean {
     try {
       while (!threads.isShutdown()) {
         // A call is made before the transaction, which its message therefore cannot share.
-        List<Run> runs = lanes.take(calls.areNeeded() ? 1 : shared.size());
+        List<Run> runs = lanes.take(calls.hasRoute() ? 1 : shared.size());
         List<Delivery> messages = runs.get(0).messages();
         if (runs.size() == 1 && (messages.size() == 1 || messages.get(0).heldBack)) {
           applyOrStore(messages);
