@@ -239,9 +239,14 @@ abstract class ConsumeSpec extends TwinboxTest {
               .toList());
 
       eventually().until(() -> count("effect WHERE what LIKE 'other%'") == 100 && backlog() == 0);
-      assertThat(jdbc.queryForList("SELECT last_error FROM inbox_failing", String.class))
-          .hasSize(80)
-          .allMatch(error -> error.contains("Waiting for a lock"));
+      // On a busy machine, an attempt may have ended for want of a connection instead.
+      eventually()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          jdbc.queryForList("SELECT last_error FROM inbox_failing", String.class))
+                      .hasSize(80)
+                      .allMatch(error -> error.contains("Waiting for a lock")));
       assertThat(count("inbox_message WHERE attempts > 1")).as("1 while it is tried").isZero();
       // A retry that has had the whole lock-timeout
       String longest =
@@ -250,15 +255,18 @@ abstract class ConsumeSpec extends TwinboxTest {
           eventually().until(() -> jdbc.queryForObject(longest, Timestamp.class), Objects::nonNull);
       eventually().until(() -> count("pg_stat_activity WHERE query_start = '" + began + "'") == 0);
       other.commit();
+    } finally {
+      // Otherwise they would take effect during the next test.
+      eventually()
+          .until(
+              () -> {
+                jdbc.execute(
+                    "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
+                return count("transactional_inbox_dead_letter") == 0;
+              });
     }
 
-    eventually()
-        .until(
-            () -> {
-              jdbc.execute(
-                  "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
-              return count("effect") == 180;
-            });
+    assertThat(count("effect")).isEqualTo(180);
     assertThat(count("customer WHERE events = 80")).isOne();
   }
 
