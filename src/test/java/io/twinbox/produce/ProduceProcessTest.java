@@ -3,7 +3,6 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.local.bigquery.Faults.Call;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -86,13 +85,10 @@ class ProduceProcessTest {
   @Tag("long")
   void aRunThatIsKilledAndRepeatedQueuesEachEventOnce() {
     addRows(0, 2_000, "");
-    bigQuery.faults().pageRows(100);
-    bigQuery.faults().latency(Duration.ofMillis(50));
+    // After its first page, the run waits for the quota.
+    bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> bigQuery.faults().calls(Call.TABLE_DATA) > 5);
+      Awaitility.await().atMost(PATIENCE).until(() -> count("pubsub_outbox") > 0);
       process.kill9();
     }
     assertThat(count("produce_run WHERE finished_at IS NOT NULL")).isZero();
@@ -109,7 +105,7 @@ class ProduceProcessTest {
 
   @Test
   @Tag("long")
-  void twoMillionRowsNeedNoMoreMemoryThanAPage() {
+  void twoMillionRowsFitIntoASmallHeap() {
     String payload = "x".repeat(1_000);
     for (int from = 0; from < 2_000_000; from += 5_000) {
       addRows(from, from + 5_000, payload);
