@@ -1,4 +1,4 @@
--- Removes the payload, attributes, response and error text of events from every table, for all consumers in this database. Their ids stay, so those that have not taken effect never do.
+-- Removes the payload, attributes, response and error text of events from every table in this database. If they have not taken effect, this consumer never applies them.
 -- @ids     The events' ids or event keys, the keys of other publishers' messages, or the ids of stored messages, separated by commas
 -- @reason  Why, for example a ticket number. It is kept in the audit trail, so leave out personal data
 WITH given (id) AS (
