@@ -1,5 +1,6 @@
 package io.twinbox.upgrade;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,24 +31,32 @@ class SchemaTest extends TwinboxTest {
             .collect(Collectors.toMap(MigrationInfo::getScript, MigrationInfo::getChecksum));
 
     assertThat(checksums)
-        .containsAllEntriesOf(
-            Map.of(
-                "V1__outbox.sql", -730880924,
-                "V2__inbox.sql", 1491208923,
-                "V3__produce.sql", -299969551,
-                "V4__operations.sql", 1881876515,
-                "V5__compatibility.sql", 383353773,
-                "V6__waiting_messages.sql", -1138353219,
-                "V7__calls.sql", -2054547685,
-                "V8__newest_keys.sql", 1446422031))
-        .containsAllEntriesOf(
-            Map.of(
-                "V9__message_states.sql", 181730937,
-                "V10__erasure_and_retention.sql", -1085227894,
-                "V11__restore.sql", 928307393,
-                "V12__attributes.sql", 1086821004,
-                "V13__message_keys.sql", 1916698307,
-                "V14__ordering_key_statistics.sql", -923866602));
+        .contains(
+            entry("V1__outbox.sql", -730880924),
+            entry("V2__inbox.sql", 1491208923),
+            entry("V3__produce.sql", -299969551),
+            entry("V4__operations.sql", 1881876515),
+            entry("V5__compatibility.sql", 383353773),
+            entry("V6__waiting_messages.sql", -1138353219),
+            entry("V7__calls.sql", -2054547685),
+            entry("V8__newest_keys.sql", 1446422031),
+            entry("V9__message_states.sql", 181730937),
+            entry("V10__erasure_and_retention.sql", -1085227894),
+            entry("V11__restore.sql", 928307393),
+            entry("V12__attributes.sql", 1086821004),
+            entry("V13__message_keys.sql", 1916698307),
+            entry("V14__ordering_key_statistics.sql", -923866602),
+            entry("V15__calls_in_flight.sql", -90188517),
+            entry("V16__inbox_statistics.sql", -2110246208),
+            entry("V17__emit_in_bulk_loads.sql", 1277798087),
+            entry("V18__names.sql", 475064035),
+            entry("V19__call_lookups.sql", -135678040),
+            entry("V20__failures_and_ids.sql", 1950928778),
+            entry("V21__search_by_ordering_key.sql", 648175114),
+            entry("V22__queue_without_foreign_key.sql", -576200545),
+            entry("V23__clock.sql", 1670047986),
+            entry("V24__history.sql", 1836438986),
+            entry("V25__checked_events.sql", 1506210403));
   }
 
   /** As after a move by logical replication. */
