@@ -725,7 +725,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Defined in V20.
 
 -- twinbox_lock_with_retries(lock_statement text) RETURNS void
---   For migrations. Tries a LOCK statement again and again, because services queue up behind one that waits.
+--   For migrations. Tries LOCK statements again and again, because services queue up behind one that waits.
 --   Defined in V17.
 
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)

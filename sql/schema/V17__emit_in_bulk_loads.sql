@@ -4,7 +4,8 @@
 CREATE FUNCTION twinbox_lock_with_retries(lock_statement text)
 RETURNS void
 LANGUAGE plpgsql
-SET lock_timeout TO '300ms'
+-- Three such waits end before PostgreSQL looks for a deadlock, and fails a service's transaction.
+SET lock_timeout TO '250ms'
 AS $$
 DECLARE
   deadline CONSTANT timestamptz := clock_timestamp() + interval '3 minutes';
@@ -15,7 +16,7 @@ BEGIN
       RETURN;
     EXCEPTION WHEN lock_not_available THEN
       IF clock_timestamp() > deadline THEN
-        RAISE EXCEPTION 'Other transactions have been using the outbox for 3 minutes. End the long ones, and migrate again.';
+        RAISE EXCEPTION 'Other transactions have been using the outbox for 3 minutes. End the long ones or stop dispatch, and migrate again.';
       END IF;
     END;
     PERFORM pg_sleep(1);
@@ -23,7 +24,7 @@ BEGIN
 END
 $$;
 
-COMMENT ON FUNCTION twinbox_lock_with_retries IS 'For migrations. Tries a LOCK statement again and again, because services queue up behind one that waits.';
+COMMENT ON FUNCTION twinbox_lock_with_retries IS 'For migrations. Tries LOCK statements again and again, because services queue up behind one that waits.';
 
 SELECT twinbox_lock_with_retries('LOCK pubsub_outbox IN SHARE ROW EXCLUSIVE MODE');
 

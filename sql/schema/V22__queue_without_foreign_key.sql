@@ -14,8 +14,12 @@ BEGIN
 END
 $$;
 
--- Services lock these tables in one order and dispatch in the other, so waiting for both would deadlock with one of them.
-SELECT twinbox_lock_with_retries('LOCK pubsub_outbox_queue, pubsub_outbox IN ACCESS EXCLUSIVE MODE');
+-- Services lock the outbox first and dispatch the queue, so either order would meet one of them halfway. The first lock stops the services
+-- and lets dispatch read on, the second stops dispatch, and then the outbox is free.
+SELECT twinbox_lock_with_retries('
+  LOCK pubsub_outbox IN SHARE ROW EXCLUSIVE MODE;
+  LOCK pubsub_outbox_queue IN ACCESS EXCLUSIVE MODE;
+  LOCK pubsub_outbox IN ACCESS EXCLUSIVE MODE');
 
 ALTER TABLE pubsub_outbox_queue DROP CONSTRAINT pubsub_outbox_queue_seq_fkey;
 

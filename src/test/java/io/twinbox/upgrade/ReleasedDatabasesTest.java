@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +46,13 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "twinbox.consume.max-attempts=1",
     "twinbox.produce.interval=1h"
   };
+
+  private final AtomicBoolean upgraded = new AtomicBoolean();
+
+  @AfterEach
+  void stopServices() {
+    upgraded.set(true);
+  }
 
   private void restore(String version) throws IOException, SQLException {
     String name = "released_" + UUID.randomUUID().toString().replace("-", "");
@@ -295,15 +305,49 @@ class ReleasedDatabasesTest extends TwinboxTest {
     }
   }
 
+  /** Services lock the outbox before the queue, and dispatch locks the queue before the outbox. */
+  @Test
+  void theMigrationsGetTheirLocksWhileServicesAndDispatchAreBusy() throws Exception {
+    restore("f522c4a");
+    long before = count("pubsub_outbox");
+    List<CompletableFuture<?>> busy = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      int service = i;
+      busy.add(CompletableFuture.supplyAsync(() -> emit(service)));
+      busy.add(CompletableFuture.runAsync(this::lockAsDispatchDoes));
+    }
+    eventually().until(() -> count("pubsub_outbox") > before + 100);
+
+    migrate();
+    upgraded.set(true);
+
+    assertThat(busy).allSatisfy(work -> assertThat(work).succeedsWithin(Duration.ofMinutes(1)));
+  }
+
+  private void lockAsDispatchDoes() {
+    try (Connection connection = jdbc.getDataSource().getConnection();
+        Statement statement = connection.createStatement()) {
+      while (!upgraded.get()) {
+        statement.execute(
+            """
+            SELECT FROM pubsub_outbox_queue LIMIT 1 FOR UPDATE SKIP LOCKED;
+            SELECT FROM pubsub_outbox LIMIT 1;
+            SELECT pg_sleep(0.05 * random())
+            """);
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   @Test
   @Tag("long")
   void servicesAndOldPodsGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
     restore("24832b8");
     long before = count("pubsub_outbox");
-    AtomicBoolean upgraded = new AtomicBoolean();
     List<CompletableFuture<Integer>> services =
         IntStream.range(0, 6)
-            .mapToObj(service -> CompletableFuture.supplyAsync(() -> emit(service, upgraded)))
+            .mapToObj(service -> CompletableFuture.supplyAsync(() -> emit(service)))
             .toList();
     eventually().until(() -> count("pubsub_outbox") > before + 100);
 
@@ -334,7 +378,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   /** One connection for each service, as in a pool. Any error fails the test. */
-  private int emit(int service, AtomicBoolean upgraded) {
+  private int emit(int service) {
     String sql =
         switch (service % 3) {
           case 0 -> "SELECT outbox_put('invoices', ?, source => 'during 0')";
