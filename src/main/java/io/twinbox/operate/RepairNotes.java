@@ -15,24 +15,34 @@ final class RepairNotes {
 
   /**
    * @param asked the ids that the operator gave, as a PostgreSQL array, or null
-   * @param part {@code outbox} or {@code inbox}
    */
   static List<String> read(
-      NamedParameterJdbcTemplate jdbc, MapSqlParameterSource settings, String asked, String part) {
+      NamedParameterJdbcTemplate jdbc,
+      MapSqlParameterSource settings,
+      String repair,
+      String asked) {
     List<String> notes = new ArrayList<>();
     if (asked != null) {
+      String part = repair.startsWith("outbox") ? "outbox" : "inbox";
       notes.addAll(skipped(jdbc, settings.addValue("asked", asked), part));
     } else if (!jdbc.queryForObject(
         "SELECT EXISTS (SELECT FROM twinbox_audit WHERE at = now() AND ids <> '{}')",
         settings,
         Boolean.class)) {
-      notes.add(
-          "Nothing in the topic '%s' or for the consumer '%s' matches these options."
-              .formatted(settings.getValue("topic"), settings.getValue("consumer")));
+      notes.add(nothingMatches(repair, settings.getValue("topic"), settings.getValue("consumer")));
     }
     notes.addAll(
         jdbc.queryForList(SqlResources.read("sql/call/discarded.sql"), Map.of(), String.class));
     return notes;
+  }
+
+  private static String nothingMatches(String repair, Object topic, Object consumer) {
+    boolean ofConsumer = repair.matches("(inbox|call)-.*");
+    return "".equals(ofConsumer ? consumer : topic)
+        ? "No %1$s is selected, so nothing was repaired. Run this in the %1$s's folder, or set TWINBOX_TOPIC_DIR to it."
+            .formatted(ofConsumer ? "consumer" : "topic")
+        : "Nothing in the topic '%s' or for the consumer '%s' matches these options."
+            .formatted(topic, consumer);
   }
 
   private static List<String> skipped(

@@ -195,6 +195,10 @@ class CommandsTest extends CommandTestBase {
     }
     assertThat(run("call-repeat", "--reason=why", "--json")).isZero();
     assertThat(out.toString()).contains("\"requested\" : 1,", "\"notes\" : [ \"Skipped 2: ");
+
+    settings.put("twinbox.consumer", "");
+    run("inbox-replay", "--reason=why");
+    assertThat(err.toString()).contains("No consumer is selected");
   }
 
   @Test
