@@ -393,10 +393,15 @@ class RestoreTest extends CommandTestBase {
 
   private static void postgresTool(String tool, String url, String... arguments)
       throws InterruptedException {
+    // An older pg_dump refuses a newer server.
+    Path beside = Path.of(System.getProperty("postgres", ""), "bin", tool);
+    String program = Files.exists(beside) ? beside.toString() : tool;
     List<String> command =
         new ArrayList<>(
             List.of(
-                tool, "--username=" + LocalPostgres.USER, "--dbname=" + url.replace("jdbc:", "")));
+                program,
+                "--username=" + LocalPostgres.USER,
+                "--dbname=" + url.replace("jdbc:", "")));
     command.addAll(List.of(arguments));
     ProcessBuilder process = new ProcessBuilder(command).inheritIO();
     process.environment().put("PGPASSWORD", LocalPostgres.PASSWORD);
