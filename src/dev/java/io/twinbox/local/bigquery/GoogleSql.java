@@ -16,6 +16,7 @@ import com.google.zetasql.ZetaSQLOptions.LanguageFeature;
 import com.google.zetasql.ZetaSQLOptions.ProductMode;
 import com.google.zetasql.ZetaSqlLocalServiceGrpc;
 import com.google.zetasql.ZetaSqlLocalServiceGrpc.ZetaSqlLocalServiceBlockingStub;
+import com.google.zetasql.io.grpc.Status;
 import com.google.zetasql.io.grpc.StatusRuntimeException;
 import java.util.HashSet;
 import java.util.Map;
@@ -105,7 +106,7 @@ final class GoogleSql {
 
   private static <T> T call(Supplier<T> call) {
     try {
-      return call.get();
+      return callAgainIfDisconnected(call);
     } catch (StatusRuntimeException e) {
       String message = String.valueOf(e.getStatus().getDescription());
       // BigQuery's format for positions.
@@ -113,6 +114,18 @@ final class GoogleSql {
       throw message.startsWith("Table not found: ")
           ? ApiError.notFound(message.replace(" not found:", ""))
           : ApiError.invalidQuery(message);
+    }
+  }
+
+  /** The engine is behind a socket, and a broken connection says nothing about the query. */
+  private static <T> T callAgainIfDisconnected(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+        throw e;
+      }
+      return call.get();
     }
   }
 }
