@@ -77,7 +77,7 @@ export function Overview({ overview }) {
       h('div', { className: `twinbox-flow ${names('inbox').length > 1 ? 'twinbox-several' : ''}` },
         h('section', null, at('BigQuery').length
           ? stepCard('BigQuery', names('BigQuery').join(', '), at('BigQuery'), '')
-          : stepCard('Services', 'outbox_put', [], 'No query has run')),
+          : stepCard('Services', 'outbox_put', [], 'Events come from their transactions')),
         h('section', null, stepCard('Outbox', 'dispatch', at('outbox'), 'Nothing waits')),
         h('section', null, stepCard('Pub/Sub', topic, at('Pub/Sub'), 'Nothing is known to wait')),
         h('section', null, names('inbox').length

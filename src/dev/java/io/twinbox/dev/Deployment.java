@@ -59,7 +59,9 @@ record Deployment(Templates templates) {
         """);
     templates
         .out()
-        .println(templates.fill("The names of its workloads and accounts begin with %NAME%-"));
+        .println(
+            templates.fill(
+                "In production, this consumer's workloads and accounts are named %NAME%-*."));
   }
 
   private void addProcess(String process) throws IOException {
