@@ -22,6 +22,8 @@ class ConsumeInBatchesTest extends ConsumeSpec {
         IntStream.range(0, count)
             .mapToObj(i -> message(i < first.length ? first[i] : "event " + i, key("id-" + i), ""))
             .toList());
+    // If Pub/Sub has sent them to a stream that was just closing, they would wait for a minute.
+    pubSub.expireLeases();
     for (ConfigurableApplicationContext pod : running()) {
       pod.getBean(CamelContext.class).getRouteController().startRoute("consume");
     }
