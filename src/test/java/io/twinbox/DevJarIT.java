@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DevJarIT {
 
   @Test
+  @Tag("slow")
   void aNewProjectRunsWithNothingButTheJar(@TempDir Path project) {
     run("init", project.toString(), "--query");
 

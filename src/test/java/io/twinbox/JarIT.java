@@ -7,11 +7,13 @@ import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JarIT extends TwinboxTest {
 
   @Test
+  @Tag("slow")
   void theJarDispatchesAndConsumes() {
     createTopicAndSubscription();
     try (TwinboxProcess twinbox =

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -172,6 +173,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void messagesWaitWhileTheProviderIsAway() {
     provider.close();
     try {
@@ -214,6 +216,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void messagesThatKeepFailingHoldUpNoOthers() {
     provider.answerWith(request -> request.key().startsWith("BAD") ? new Answer(500, "") : null);
     invoice("BAD-first", "customer");

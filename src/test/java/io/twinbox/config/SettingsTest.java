@@ -8,6 +8,7 @@ import io.twinbox.testing.TwinboxProcess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
@@ -167,6 +168,7 @@ class SettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void aProcessWithoutGoogleCredentialsExits() {
     Map<String, String> variables = new HashMap<>(GOOD);
     variables.remove("PUBSUB_EMULATOR_HOST");

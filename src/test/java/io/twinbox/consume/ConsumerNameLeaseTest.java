@@ -6,9 +6,11 @@ import io.twinbox.pubsub.PubSubHealthIndicator;
 import io.twinbox.testing.TwinboxTest;
 import org.apache.camel.CamelContext;
 import org.apache.camel.spi.RouteController;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 
+@Tag("slow")
 class ConsumerNameLeaseTest extends TwinboxTest {
 
   /** As in a topic folder that was copied. Each event would take effect for only one of them. */

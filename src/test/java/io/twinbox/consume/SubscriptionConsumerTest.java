@@ -34,6 +34,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 class SubscriptionConsumerTest extends TwinboxTest {
 
   @Test
+  @Tag("slow")
   void aMissingSubscriptionIsReportedAndReadOnceItExists() {
     pubSub.createTopic(PROJECT, TOPIC);
     ConfigurableApplicationContext twinbox = start("consume");
@@ -65,6 +66,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void streamsThatKeepClosingAreReportedUntilOneDelivers() {
     createTopicAndSubscription();
     pubSub.faults().closeStreams(io.grpc.Status.RESOURCE_EXHAUSTED.withDescription("No quota"));

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -17,6 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 class MigrationsTest extends TwinboxTest {
 
   @Test
+  @Tag("slow")
   void processesCanStartTogetherOnAnEmptyDatabase() {
     jdbc.execute("CREATE DATABASE empty TEMPLATE template0");
     String empty =

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
 
 /** Two dispatchers that are killed, frozen and stopped, and a database that crashes. */
+@Tag("slow")
 class DispatchProcessTest extends OutboxTestBase {
 
   /** One test, because starting processes takes most of the time. */

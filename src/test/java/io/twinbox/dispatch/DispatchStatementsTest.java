@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class DispatchStatementsTest extends OutboxTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"before", "during", "between", "after"})
+  @Tag("slow")
   void aClaimReadsFewRowsEvenWithStaleStatistics(String vacuum) throws SQLException {
     jdbc.execute("ALTER TABLE pubsub_outbox SET (autovacuum_enabled = off)");
     jdbc.execute("ALTER TABLE pubsub_outbox_queue SET (autovacuum_enabled = off)");

@@ -32,6 +32,7 @@ class MixedFaultsTest extends Faults {
   private int faults;
 
   @Test
+  @Tag("slow")
   void eachKindOfFaultMeetsOthers() throws Exception {
     begin(0, 1);
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -20,6 +21,7 @@ class ShopTest {
   private static final Path SHOP = Path.of("examples/shop");
 
   @Test
+  @Tag("slow")
   void twoHundredOrdersEndWithStockChargesAndRefundsEqualToTheCent() throws IOException {
     StringWriter out = new StringWriter();
     Map<String, String> settings =

@@ -35,6 +35,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * Opens the databases that released versions have written. Their dumps have rows in every state.
  */
+@Tag("slow")
 class ReleasedDatabasesTest extends TwinboxTest {
 
   private static final String[] INVOICES = {
