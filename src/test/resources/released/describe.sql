@@ -19,6 +19,8 @@ UNION ALL
 SELECT concat_ws(' ', 'constraint', r.relname, conname, replace(pg_get_constraintdef(c.oid), ' NOT VALID', ''))
 FROM pg_constraint AS c
 JOIN relation AS r ON r.oid = c.conrelid
+-- PostgreSQL 18 also lists NOT NULL here, under names that it makes up.
+WHERE contype <> 'n'
 UNION ALL
 SELECT pg_get_indexdef(i.indexrelid) FROM pg_index AS i JOIN relation AS r ON r.oid = i.indrelid
 UNION ALL
