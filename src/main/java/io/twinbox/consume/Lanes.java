@@ -8,9 +8,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  *
  * <p>Fresh and stored messages take turns. A stored one is only taken from its table when it has
  * its turn, because another process takes it again after a minute.
+ *
+ * <p>Lanes take turns too, but a few keep theirs until they are empty. Pub/Sub can give an ordering
+ * key to a new process only while this one holds none of its messages.
  */
 final class Lanes {
 
@@ -37,12 +42,20 @@ final class Lanes {
   /** Idle threads queue here, so that a change wakes only one of them. */
   private final Object nextToTake = new Object();
 
+  /** The ordering keys whose lanes keep their turn. */
+  private final Set<String> draining = new HashSet<>();
+
+  private final int maxDraining;
   private final Pace pace;
   private final long memoryLimit;
   private long memoryInUse;
   private boolean storedAreWaiting;
 
-  Lanes(Pace pace, long memoryLimit) {
+  /**
+   * @param maxDraining how many lanes may keep their turn; fewer than there are threads
+   */
+  Lanes(Pace pace, long memoryLimit, int maxDraining) {
+    this.maxDraining = maxDraining;
     this.pace = pace;
     this.memoryLimit = memoryLimit;
   }
@@ -74,7 +87,9 @@ final class Lanes {
     }
     if (lane.messages.isEmpty()) {
       byKey.remove(lane.key);
-    } else if (isStored(lane)) {
+      draining.remove(lane.key);
+    } else if (isStored(lane)
+        || draining.contains(lane.key) && lane.messages.element().memory == 0) {
       open.addFirst(lane);
     } else {
       open.addLast(lane);
@@ -211,6 +226,9 @@ final class Lanes {
       run.lane.messages.stream()
           .takeWhile(next -> next.memory == 0)
           .forEach(next -> next.heldBack = true);
+    }
+    if (run.lane.key != null && draining.size() < maxDraining) {
+      draining.add(run.lane.key);
     }
     open(run.lane);
   }

@@ -37,8 +37,9 @@ class Workers implements DisposableBean {
     this.shared = shared;
     this.deadLetters = deadLetters;
     this.log = log;
-    lanes = new Lanes(calls.pace(), MessageMemory.FOR_HANDLERS);
     count = calls.hasRoute() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
+    // A service's pace may allow so few calls at once that draining lanes would get them all.
+    lanes = new Lanes(calls.pace(), MessageMemory.FOR_HANDLERS, calls.hasRoute() ? 0 : count / 2);
     threads = Executors.newFixedThreadPool(count, new CustomizableThreadFactory("consume-"));
     for (int i = 0; i < count; i++) {
       threads.execute(this::work);

@@ -12,6 +12,7 @@ import io.twinbox.call.Pace;
 import io.twinbox.consume.Lanes.Run;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class LanesTest {
 
   private final Pace pace = spy(new Pace(InstantSource.system()));
-  private final Lanes lanes = new Lanes(pace, 100);
+  private Lanes lanes = new Lanes(pace, 100, 0);
 
   private void add(String key, String orderingKey, long memory) {
     add(key, orderingKey, memory, null);
@@ -63,6 +64,31 @@ class LanesTest {
     lanes.release(larger, true);
     next("would fit");
     next("behind it");
+  }
+
+  /** Pub/Sub gives a new pod only ordering keys of which the others hold no message. */
+  @Test
+  void someLanesAreDrainedWhileTheOthersTakeTurns() throws InterruptedException {
+    lanes = new Lanes(pace, 100, 1);
+    for (int i = 1; i <= 3; i++) {
+      for (String orderingKey : List.of("A", "B", "C")) {
+        add(orderingKey + i, orderingKey, 0);
+      }
+    }
+
+    Run drained = next("A1");
+    Run other = next("B1");
+    lanes.release(drained, true);
+    drained = next("A2");
+    lanes.release(other, true);
+    other = next("C1");
+    lanes.release(drained, true);
+    lanes.release(next("A3"), true);
+
+    lanes.release(other, true);
+    lanes.release(next("C2"), true);
+    lanes.release(next("C3"), true);
+    next("B2");
   }
 
   @Test
