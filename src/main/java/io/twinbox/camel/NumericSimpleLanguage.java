@@ -1,9 +1,11 @@
 package io.twinbox.camel;
 
+import com.google.common.base.CharMatcher;
 import io.twinbox.errors.StartupException;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -35,6 +37,9 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Pattern NEGATIVE = Pattern.compile("-[\\d.]+");
+
+  /** What most conditions ask about. Camel would parse its path again for each message. */
+  private static final Pattern FIELD = Pattern.compile("\\$\\{body\\[([a-zA-Z_]\\w*)]}");
 
   /** Functions and conditions of Camel's that know whole numbers only. */
   private static final Pattern WHOLE_NUMBERS =
@@ -109,13 +114,17 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       return switch (getOperator()) {
         case EQ, NOT_EQ, GT, GTE, LT, LTE, IN, NOT_IN, RANGE, NOT_RANGE, CONTAINS, NOT_CONTAINS -> {
           Expression left = getLeft().createExpression(camel, condition);
+          Matcher path = FIELD.matcher(getLeft().toString());
+          String field = path.matches() ? path.group(1) : null;
           Expression right = right(camel, condition);
           yield new ExpressionAdapter() {
             @Override
             public Object evaluate(Exchange exchange) {
               return holds(
                   exchange,
-                  left.evaluate(exchange, Object.class),
+                  field != null && exchange.getMessage().getBody() instanceof Map<?, ?> fields
+                      ? fields.get(field)
+                      : left.evaluate(exchange, Object.class),
                   getOperator(),
                   right.evaluate(exchange, Object.class));
             }
@@ -153,7 +162,10 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       case NOT_CONTAINS -> !holds(exchange, left, BinaryOperatorType.CONTAINS, right);
       case IN -> {
         // In 'EUR, USD', the space is not part of a value.
-        Object values = right instanceof String text ? COMMA.matcher(text).replaceAll(",") : right;
+        Object values =
+            right instanceof String text && CharMatcher.whitespace().matchesAnyOf(text)
+                ? COMMA.matcher(text).replaceAll(",")
+                : right;
         yield contains(exchange, ObjectHelper.createIterator(values), left);
       }
       case CONTAINS ->
