@@ -22,7 +22,14 @@ final class Pod {
     return java(routes, "target/classes", TwinboxApplication.class);
   }
 
-  static TwinboxProcess.Launch java(String name, String classes, Class<?> main, String... options) {
+  /** Starts as fast as a pod does, once the {@link Image} is built. */
+  static TwinboxProcess.Launch ofImage(String routes) {
+    List<String> command = jvmOptions(routes);
+    command.addAll(List.of(Image.WITH_ARCHIVE, "-jar", Image.EXTRACTED));
+    return TwinboxProcess.java(routes, command.toArray(String[]::new));
+  }
+
+  private static List<String> jvmOptions(String name) {
     List<String> command =
         new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:MaxRAM=640m", "-Xmx384m"));
     if (!name.equals("consume")) {
@@ -30,6 +37,11 @@ final class Pod {
     }
     // For example -XX:StartFlightRecording=filename=pod.jfr
     Optional.ofNullable(System.getenv("POD_OPTION")).ifPresent(command::add);
+    return command;
+  }
+
+  static TwinboxProcess.Launch java(String name, String classes, Class<?> main, String... options) {
+    List<String> command = jvmOptions(name);
     try {
       String libraries = Files.readString(Path.of("target/runtime-classpath.txt")).strip();
       command.addAll(List.of("-cp", classes + File.pathSeparator + libraries, main.getName()));

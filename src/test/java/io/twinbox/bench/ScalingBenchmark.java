@@ -19,7 +19,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Measures how fast 1, 2 and 4 processes drain a backlog, and how soon a new one gets its share.
  * The database and Pub/Sub are so far away that two processors are not the limit. The argument is
- * {@code consume} or {@code dispatch}.
+ * {@code consume}, which needs {@code target/twinbox.jar}, or {@code dispatch}.
  */
 public abstract class ScalingBenchmark extends TwinboxTest {
 
@@ -156,6 +156,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
 
     Consume() throws IOException {
       createTopicAndSubscription(true);
+      Image.build(this::configure);
       FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topicDir);
       jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
       jdbc.execute(
@@ -172,7 +173,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
 
     @Override
     TwinboxProcess.Launch newPod() {
-      return configure(Pod.twinbox("consume"), "consume")
+      return configure(Pod.ofImage("consume"), "consume")
           // Four optimizing compilers would take both processors for minutes.
           .with("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
           .with("PUBSUB_EMULATOR_HOST", "127.0.0.1:" + toPubSub.port());
