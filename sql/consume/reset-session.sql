@@ -1,4 +1,13 @@
--- Returns the statements that put a session back into the state of this one.
-SELECT 'RESET ALL; DISCARD TEMP; SELECT ' || string_agg(format('pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), ', ' ORDER BY n)
-FROM unnest(ARRAY['session_authorization', 'role'] || ARRAY(SELECT name FROM pg_settings WHERE source = 'session' AND name !~ '^transaction_'))
-  WITH ORDINALITY AS settings (name, n)
+-- Returns the statements that put a session back into the state of this one. They follow each message, so they are few.
+SELECT concat_ws(
+  '; ',
+  'RESET ALL; DISCARD TEMP',
+  -- This also drops a role.
+  format('SET SESSION AUTHORIZATION %I', session_user),
+  'SET ROLE ' || quote_ident(nullif(current_setting('role'), 'none')),
+  'SELECT ' || string_agg(format('pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), ', '))
+FROM pg_settings
+WHERE source = 'session'
+  AND name !~ '^transaction_'
+  -- The pool's connection-init-sql follows, and sets it.
+  AND name <> 'lock_timeout'

@@ -14,11 +14,5 @@ RETURNING
     FROM transactional_inbox_call
     WHERE consumer = i.consumer
       AND idempotency_key = i.idempotency_key) AS has_leftovers,
-  EXISTS (
-    SELECT
-    FROM transactional_inbox_dead_letter
-    WHERE consumer = i.consumer
-      AND ordering_key = ?
-      AND discarded_at IS NULL) AS held_back,
   -- A handler's function could catch the timeout and skip its work. cancel-lock-waits.sql ends its waits instead.
   set_config('lock_timeout', '0', true)

@@ -36,6 +36,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   private final String takeKey = SqlResources.read("sql/consume/take-key.sql");
+  private final String takeKeyInOrder = SqlResources.read("sql/consume/take-key-in-order.sql");
   private final String takeKeys = SqlResources.read("sql/consume/take-keys.sql");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
   private final String takeStored = SqlResources.read("sql/consume/take-stored.sql");
@@ -64,6 +65,8 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   /** Takes the keys of messages that share a transaction, and returns those that need not wait. */
   List<Delivery> takeKeys(List<Delivery> messages) {
     lockWaits.watch(transaction(), null);
+    // No message's last statement is the last of this transaction.
+    sessionReset.afterCommit().hold();
     return jdbc.query(
         takeKeys,
         new MapSqlParameterSource("consumer", consumer)
@@ -92,8 +95,10 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.call.response != null) {
       exchange.setVariable(IdempotentCaller.RESPONSE, delivery.call.response);
     }
-    TransactionSynchronizationManager.registerSynchronization(sessionReset);
     afterCommit(() -> restoreCheck.applied(key));
+    if (delivery.isNew == null) {
+      sessionReset.afterCommit();
+    }
     return true;
   }
 
@@ -103,13 +108,17 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.isStored()) {
       return takeStored(delivery);
     }
-    try (PreparedStatement statement = connection.prepareStatement(takeKey)) {
+    boolean inOrder = delivery.waitsFor() != null;
+    try (PreparedStatement statement =
+        connection.prepareStatement(inOrder ? takeKeyInOrder : takeKey)) {
       statement.setString(1, consumer);
       statement.setString(2, delivery.key);
-      statement.setString(3, delivery.waitsFor());
+      if (inOrder) {
+        statement.setString(3, delivery.waitsFor());
+      }
       ResultSet row = statement.executeQuery();
       boolean isNew = row.next();
-      if (isNew && row.getBoolean("held_back")) {
+      if (isNew && inOrder && row.getBoolean("held_back")) {
         throw delivery.notInTurn();
       }
       if (isNew && row.getBoolean("has_leftovers")) {

@@ -1,8 +1,9 @@
 package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
-import io.twinbox.database.GuardedTransactionManager.AfterCommit;
+import io.twinbox.database.Commit;
 import io.twinbox.database.SqlResources;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -13,20 +14,21 @@ import org.springframework.stereotype.Component;
  */
 @Component
 @ConditionalOnRouteSet("consume")
-class SessionReset implements AfterCommit {
+class SessionReset {
 
+  private final DataSource pool;
   private final String sql;
 
   SessionReset(
-      JdbcClient jdbc, @Value("${spring.datasource.hikari.connection-init-sql}") String init) {
-    String reset =
-        jdbc.sql(SqlResources.read("sql/consume/reset-session.sql")).query(String.class).single();
+      DataSource pool, @Value("${spring.datasource.hikari.connection-init-sql}") String init) {
+    this.pool = pool;
+    String reset = SqlResources.read("sql/consume/reset-session.sql");
     // The pool's statement may set what pg_settings does not list, such as app.tenant.
-    sql = reset + ";" + init;
+    sql = JdbcClient.create(pool).sql(reset).query(String.class).single() + ";" + init;
   }
 
-  @Override
-  public String sql() {
-    return sql;
+  /** Has the session reset after the commit of the current transaction. */
+  Commit afterCommit() {
+    return Commit.register(pool, sql);
   }
 }

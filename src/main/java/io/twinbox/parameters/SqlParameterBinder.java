@@ -3,6 +3,7 @@ package io.twinbox.parameters;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
+import io.twinbox.database.Commit;
 import io.twinbox.parameters.SqlParameters.Placeholder;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -107,7 +108,12 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public String prepareQuery(String sql, boolean allowNamedParameters, Exchange exchange) {
     ValueSource.rememberBody(exchange);
-    Parsed statement = parse(sql);
+    String jdbc = withLists(parse(sql), exchange);
+    Commit commit = Commit.current();
+    return commit == null ? jdbc : commit.behind(jdbc);
+  }
+
+  private static String withLists(Parsed statement, Exchange exchange) {
     if (!statement.hasLists) {
       return statement.jdbc;
     }
@@ -149,6 +155,11 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
       throws SQLException {
+    Commit commit = Commit.current();
+    if (commit != null && commit.isSent()) {
+      // Otherwise PostgreSQL would compute only the first rows, and then commit.
+      prepared.setFetchSize(0);
+    }
     Arguments arguments = (Arguments) next.next();
     List<Object> values = arguments.values();
     if (values.isEmpty()) {

@@ -125,7 +125,7 @@ class StoredMessagesTest extends TwinboxTest {
       // After ten times, the driver has prepared the statement and PostgreSQL keeps its plan.
       for (int i = 0; i < 20; i++) {
         consumer.queryForMap(
-            SqlResources.read("sql/consume/take-key.sql"), "ledger", "fresh " + i, "D");
+            SqlResources.read("sql/consume/take-key-in-order.sql"), "ledger", "fresh " + i, "D");
       }
 
       assertThat(

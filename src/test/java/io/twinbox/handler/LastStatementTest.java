@@ -1,0 +1,196 @@
+package io.twinbox.handler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.consume.DeadLetters;
+import io.twinbox.consume.Deliveries;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.util.UUID;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.ProducerTemplate;
+import org.apache.camel.spi.CamelEvent;
+import org.apache.camel.support.EventNotifierSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContext;
+
+/** A handler's last statement takes the commit along, and no other statement does. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LastStatementTest extends TwinboxTest {
+
+  private static final String SCHEMA =
+      """
+      CREATE FUNCTION post(what text) RETURNS text LANGUAGE plpgsql AS $$
+      BEGIN
+        INSERT INTO effect VALUES (what);
+        ASSERT what <> 'fails', 'fails on purpose';
+        RETURN what;
+      END $$;
+      CREATE TABLE once (n int UNIQUE DEFERRABLE INITIALLY DEFERRED);
+      CREATE TABLE cannot_reset (pid int);
+      """;
+
+  private static final String HANDLER =
+      """
+      - from: {uri: "direct:handle", steps: [%s]}
+      - from: {uri: "direct:post", steps: [POST]}
+      """;
+
+  private ApplicationContext twinbox;
+
+  /** What other sessions saw when the handler returned to the route apply. */
+  private long effectsAfterHandler;
+
+  @Override
+  @BeforeAll
+  protected void freshServices() throws IOException {
+    super.freshServices();
+    createTopicAndSubscription();
+    jdbc.execute(SCHEMA);
+    topicFile("comment.sql", "SELECT post('posted') -- why");
+    topicFile("semicolon.sql", "SELECT post('posted');\n");
+    twinbox =
+        start(
+            "consume",
+            "twinbox.reload=true",
+            "spring.datasource.hikari.connection-init-sql=SELECT 1 / (1 - count(*)) FROM cannot_reset WHERE pid = pg_backend_pid()");
+    twinbox
+        .getBean(CamelContext.class)
+        .getManagementStrategy()
+        .addEventNotifier(
+            new EventNotifierSupport() {
+              @Override
+              public void notify(CamelEvent event) {
+                if (event instanceof CamelEvent.ExchangeSentEvent sent
+                    && sent.getEndpoint().getEndpointUri().equals("direct://handle")) {
+                  effectsAfterHandler = count("effect");
+                }
+              }
+
+              @Override
+              public boolean isStarted() {
+                return true;
+              }
+            });
+  }
+
+  @Override
+  @AfterAll
+  protected void stopEverything() throws InterruptedException {
+    super.stopEverything();
+  }
+
+  @BeforeEach
+  void forgetEarlierMessages() {
+    jdbc.execute("DELETE FROM effect; DELETE FROM transactional_inbox");
+    effectsAfterHandler = -1;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POST",
+        "{to: 'sql:file:{{twinbox.topic-dir}}/comment.sql'}",
+        "{to: 'sql:file:{{twinbox.topic-dir}}/semicolon.sql'}",
+        "{choice: {when: [{constant: true, steps: [POST]}], otherwise: {steps: [THROW]}}}",
+        "{choice: {when: [{constant: false, steps: [THROW]}], otherwise: {steps: [POST]}}}",
+        "{filter: {constant: true, steps: [{step: {steps: [POST]}}]}}"
+      })
+  void theLastStatementCommits(String steps) throws Exception {
+    handle(steps);
+
+    assertThat(apply()).isNull();
+    assertThat(effectsAfterHandler).isOne();
+    assertThat(count("transactional_inbox")).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POST, {to: \"sql:SELECT post('fails')\"}",
+        "POST, THROW",
+        "{to: 'direct:post'}, THROW",
+        "{choice: {when: [{constant: true, steps: [POST]}]}}, THROW",
+        "{choice: {when: [{constant: true, steps: [POST, THROW]}]}}",
+        "{filter: {constant: true, steps: [POST]}}, THROW",
+        "{split: {tokenize: ',', steps: [{to: 'sql:SELECT post(:#${body})'}]}}",
+        "{loop: {constant: 2, steps: [{to: 'sql:SELECT post(CAST(1 / (1 - :#${exchangeProperty.CamelLoopIndex}) AS text))'}]}}",
+        "{multicast: {steps: [POST, THROW]}}",
+        "{doTry: {steps: [{to: 'direct:post'}], doFinally: {steps: [THROW]}}}",
+        "{doTry: {steps: [THROW], doCatch: [{exception: [java.lang.Exception], steps: [POST]}], doFinally: {steps: [THROW]}}}",
+        "{doTry: {steps: [{log: fine}], doFinally: {steps: [POST]}}}, THROW",
+        "{doTry: {steps: [POST], doFinally: {steps: [THROW]}}}",
+        "{doTry: {steps: [{to: 'sql:SELECT :#missing'}], doCatch: [{exception: [java.lang.Exception], steps: [{log: caught}]}]}}, POST",
+        "{filter: {simple: \"${body} contains ','\", steps: [{split: {tokenize: ',', steps: [{to: 'direct:handle'}]}}]}}, {to: 'sql:SELECT post(:#${body})'}",
+        "{to: \"sql:SELECT post('posted') FROM generate_series(1, 2)?outputType=SelectOne\"}",
+        "{to: \"sql:SELECT post(unnest(ARRAY['works', 'fails']))?template.fetchSize=1\"}"
+      })
+  void aFailureAfterAStatementRollsItBack(String steps) throws Exception {
+    handle(steps);
+
+    assertThat(apply()).containsAnyOf("on purpose", "division by zero", "[missing]", "not unique");
+    assertThat(effects()).isEmpty();
+    assertThat(count("transactional_inbox")).isZero();
+  }
+
+  @Test
+  void aFailedCommitIsNotBlamedOnTheLastStatement() throws Exception {
+    handle("{to: 'sql:INSERT INTO once VALUES (1), (1)'}, POST");
+
+    assertThat(apply()).contains("once_n_key").doesNotContain("handle.camel.yaml");
+    assertThat(effects()).isEmpty();
+  }
+
+  @Test
+  void theSessionIsResetAfterTheLastStatement() throws Exception {
+    handle(
+        "{to: \"sql:SELECT post(current_setting('TimeZone')), set_config('TimeZone', 'Antarctica/Troll', false)\"}");
+
+    // More messages than the pool has connections.
+    for (int i = 0; i < 13; i++) {
+      assertThat(apply()).isNull();
+    }
+    assertThat(effects()).hasSize(13).doesNotContain("Antarctica/Troll");
+  }
+
+  @Test
+  void aSessionThatCannotBeResetIsClosed() throws Exception {
+    handle("{to: 'sql:INSERT INTO cannot_reset VALUES (pg_backend_pid())'}, POST");
+
+    assertThat(apply()).contains("division by zero");
+    // So its retry is a duplicate.
+    assertThat(count("transactional_inbox")).isOne();
+    assertThat(count("cannot_reset")).isOne();
+    eventually().until(() -> count("pg_stat_activity JOIN cannot_reset USING (pid)") == 0);
+  }
+
+  private void handle(String steps) throws Exception {
+    topicFile(
+        "handle.camel.yaml",
+        HANDLER
+            .formatted(steps)
+            .replace("POST", "{to: \"sql:SELECT post('posted')?noop=true\"}")
+            .replace(
+                "THROW",
+                "{throwException: {exceptionType: java.lang.Exception, message: fails on purpose}}"));
+    assertThat(twinbox.getBean(HandlerReload.class).reload(twinbox.getBean(CamelContext.class)))
+        .isEmpty();
+  }
+
+  /** Returns why a new message failed, or null. */
+  private String apply() {
+    Exchange exchange =
+        twinbox
+            .getBean(ProducerTemplate.class)
+            .request("direct:apply", Deliveries.fresh(UUID.randomUUID().toString(), "works,fails"));
+    Exception failure = exchange.getException();
+    return failure == null ? null : DeadLetters.reason(exchange, failure);
+  }
+}
