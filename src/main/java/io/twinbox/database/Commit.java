@@ -77,7 +77,7 @@ public final class Commit implements TransactionSynchronization {
     return "ROLLBACK;" + reset;
   }
 
-  public boolean isSent() {
+  boolean isSent() {
     return sent;
   }
 

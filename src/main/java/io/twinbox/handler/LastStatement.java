@@ -38,16 +38,18 @@ final class LastStatement extends DelegateAsyncProcessor {
     boolean parentDoes =
         parent instanceof RouteDefinition route
             ? HandlerGuard.entry(route, camel).equals(RouteFile.HANDLE.entry)
+                && route.getOutputType() == null
+                && route.getRoutePolicyRef() == null
             : GROUPS.contains(parent.getShortName()) && endsHandler(parent, camel);
     return parentDoes && step.equals(Iterables.getLast(Steps.sequence(step), null));
   }
 
-  /** With other options, Camel may still reject a result, such as two rows for SelectOne. */
+  /** With other options, the step may still fail after its statement, as for a warning. */
   static boolean isPlainSql(Processor step) {
     return step instanceof SendProcessor send
         && send.getEndpoint() instanceof SqlEndpoint sql
         && sql.getOutputType() == SqlOutputType.SelectList
-        && sql.getOutputClass() == null
+        && !sql.getEndpointUri().contains("template.")
         && !sql.isBatch();
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGConnection;
@@ -28,6 +29,9 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   /** How long types are used without asking whether a migration has changed them. */
   private static final long TRUSTED_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final Pattern WITHOUT_ROWS =
+      Pattern.compile("(?is)\\s*(insert|update|delete|merge)\\b(?!.*\\breturning\\b)[^;]*;?\\s*");
 
   private final Map<String, Parsed> statements =
       CacheBuilder.newBuilder().maximumSize(100).<String, Parsed>build().asMap();
@@ -52,6 +56,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     final SqlParameters parameters;
     final String jdbc;
     final boolean hasLists;
+    final boolean returnsNoRows;
     final List<ValueSource> sources = new ArrayList<>();
     final List<Boolean> inList = new ArrayList<>();
     final Map<PGConnection, ParameterTypes> preparedWith = new MapMaker().weakKeys().makeMap();
@@ -61,6 +66,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
       this.parameters = parameters;
       jdbc = parameters.jdbc(parameter -> 1);
       hasLists = parameters.all().stream().anyMatch(Placeholder::list);
+      returnsNoRows = WITHOUT_ROWS.matcher(parameters.code()).matches();
       if (parameters.haveNames()) {
         for (Placeholder parameter : parameters.all()) {
           sources.add(new ValueSource(parameter.name()));
@@ -108,8 +114,10 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public String prepareQuery(String sql, boolean allowNamedParameters, Exchange exchange) {
     ValueSource.rememberBody(exchange);
-    String jdbc = withLists(parse(sql), exchange);
-    Commit commit = Commit.current();
+    Parsed statement = parse(sql);
+    String jdbc = withLists(statement, exchange);
+    // Reading rows can fail, which must still roll the message back.
+    Commit commit = statement.returnsNoRows ? Commit.current() : null;
     return commit == null ? jdbc : commit.behind(jdbc);
   }
 
@@ -155,11 +163,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
       throws SQLException {
-    Commit commit = Commit.current();
-    if (commit != null && commit.isSent()) {
-      // Otherwise PostgreSQL would compute only the first rows, and then commit.
-      prepared.setFetchSize(0);
-    }
     Arguments arguments = (Arguments) next.next();
     List<Object> values = arguments.values();
     if (values.isEmpty()) {

@@ -27,12 +27,13 @@ class LastStatementTest extends TwinboxTest {
 
   private static final String SCHEMA =
       """
-      CREATE FUNCTION post(what text) RETURNS text LANGUAGE plpgsql AS $$
+      CREATE FUNCTION check_effect() RETURNS trigger LANGUAGE plpgsql AS $$
       BEGIN
-        INSERT INTO effect VALUES (what);
-        ASSERT what <> 'fails', 'fails on purpose';
-        RETURN what;
+        ASSERT new.what <> 'fails', 'fails on purpose';
+        IF new.what = 'warns' THEN RAISE WARNING 'warns on purpose'; END IF;
+        RETURN new;
       END $$;
+      CREATE TRIGGER check_effect BEFORE INSERT ON effect FOR EACH ROW EXECUTE FUNCTION check_effect();
       CREATE TABLE once (n int UNIQUE DEFERRABLE INITIALLY DEFERRED);
       CREATE TABLE cannot_reset (pid int);
       """;
@@ -54,8 +55,8 @@ class LastStatementTest extends TwinboxTest {
     super.freshServices();
     createTopicAndSubscription();
     jdbc.execute(SCHEMA);
-    topicFile("comment.sql", "SELECT post('posted') -- why");
-    topicFile("semicolon.sql", "SELECT post('posted');\n");
+    topicFile("comment.sql", "INSERT INTO effect VALUES ('posted') -- why");
+    topicFile("semicolon.sql", "INSERT INTO effect VALUES ('posted');\n");
     twinbox =
         start(
             "consume",
@@ -114,30 +115,43 @@ class LastStatementTest extends TwinboxTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "POST, {to: \"sql:SELECT post('fails')\"}",
+        "POST, {to: \"sql:INSERT INTO effect VALUES ('fails')\"}",
         "POST, THROW",
         "{to: 'direct:post'}, THROW",
         "{choice: {when: [{constant: true, steps: [POST]}]}}, THROW",
         "{choice: {when: [{constant: true, steps: [POST, THROW]}]}}",
         "{filter: {constant: true, steps: [POST]}}, THROW",
-        "{split: {tokenize: ',', steps: [{to: 'sql:SELECT post(:#${body})'}]}}",
-        "{loop: {constant: 2, steps: [{to: 'sql:SELECT post(CAST(1 / (1 - :#${exchangeProperty.CamelLoopIndex}) AS text))'}]}}",
+        "{split: {tokenize: ',', steps: [{to: 'sql:INSERT INTO effect VALUES (:#${body})'}]}}",
+        "{loop: {constant: 2, steps: [{to: 'sql:INSERT INTO effect VALUES (CAST(1 / (1 - :#${exchangeProperty.CamelLoopIndex}) AS text))'}]}}",
         "{multicast: {steps: [POST, THROW]}}",
         "{doTry: {steps: [{to: 'direct:post'}], doFinally: {steps: [THROW]}}}",
         "{doTry: {steps: [THROW], doCatch: [{exception: [java.lang.Exception], steps: [POST]}], doFinally: {steps: [THROW]}}}",
         "{doTry: {steps: [{log: fine}], doFinally: {steps: [POST]}}}, THROW",
         "{doTry: {steps: [POST], doFinally: {steps: [THROW]}}}",
         "{doTry: {steps: [{to: 'sql:SELECT :#missing'}], doCatch: [{exception: [java.lang.Exception], steps: [{log: caught}]}]}}, POST",
-        "{filter: {simple: \"${body} contains ','\", steps: [{split: {tokenize: ',', steps: [{to: 'direct:handle'}]}}]}}, {to: 'sql:SELECT post(:#${body})'}",
-        "{to: \"sql:SELECT post('posted') FROM generate_series(1, 2)?outputType=SelectOne\"}",
-        "{to: \"sql:SELECT post(unnest(ARRAY['works', 'fails']))?template.fetchSize=1\"}"
+        "{filter: {simple: \"${body} contains ','\", steps: [{split: {tokenize: ',', steps: [{to: 'direct:handle'}]}}]}}, {to: 'sql:INSERT INTO effect VALUES (:#${body})'}",
+        "{to: \"sql:INSERT INTO effect VALUES ('a'), ('b') RETURNING what?outputType=SelectOne\"}",
+        "{to: \"sql:INSERT INTO effect VALUES ('a') RETURNING CAST('no cursor on purpose' AS refcursor)\"}",
+        "POST, {to: \"sql:SELECT CAST('no cursor on purpose' AS refcursor)\"}",
+        "{to: \"sql:INSERT INTO effect VALUES ('warns')?template.ignoreWarnings=false\"}"
       })
   void aFailureAfterAStatementRollsItBack(String steps) throws Exception {
     handle(steps);
 
-    assertThat(apply()).containsAnyOf("on purpose", "division by zero", "[missing]", "not unique");
+    assertThat(apply())
+        .containsAnyOf(
+            "on purpose", "division by zero", "[missing]", "not unique", "does not exist");
     assertThat(effects()).isEmpty();
     assertThat(count("transactional_inbox")).isZero();
+  }
+
+  @Test
+  void aFailedConversionOfTheRoutesResultRollsBack() throws Exception {
+    load(
+        "- route: {outputType: {urn: 'java:java.util.UUID'}, from: {uri: 'direct:handle', steps: [POST]}}");
+
+    assertThat(apply()).isNotNull();
+    assertThat(effects()).isEmpty();
   }
 
   @Test
@@ -151,7 +165,7 @@ class LastStatementTest extends TwinboxTest {
   @Test
   void theSessionIsResetAfterTheLastStatement() throws Exception {
     handle(
-        "{to: \"sql:SELECT post(current_setting('TimeZone')), set_config('TimeZone', 'Antarctica/Troll', false)\"}");
+        "{to: \"sql:INSERT INTO effect VALUES (current_setting('TimeZone') || left(set_config('TimeZone', 'Antarctica/Troll', false), 0))\"}");
 
     // More messages than the pool has connections.
     for (int i = 0; i < 13; i++) {
@@ -172,11 +186,14 @@ class LastStatementTest extends TwinboxTest {
   }
 
   private void handle(String steps) throws Exception {
+    load(HANDLER.formatted(steps));
+  }
+
+  private void load(String routes) throws Exception {
     topicFile(
         "handle.camel.yaml",
-        HANDLER
-            .formatted(steps)
-            .replace("POST", "{to: \"sql:SELECT post('posted')?noop=true\"}")
+        routes
+            .replace("POST", "{to: \"sql:INSERT INTO effect VALUES ('posted')?noop=true\"}")
             .replace(
                 "THROW",
                 "{throwException: {exceptionType: java.lang.Exception, message: fails on purpose}}"));
