@@ -139,6 +139,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
       long its = handledBy(pod);
       TimeUnit.SECONDS.sleep(2);
       share = (double) pods.size() * (handledBy(pod) - its) / Math.max(1, handled() - all);
+      System.out.printf("  %.0f %% after %.0f s%n", 100 * share, (System.nanoTime() - start) / 1e9);
     }
     System.out.printf(
         "Pod %d, %,d keys: ready after %.0f s, %.0f %% of an equal part after %.0f s%n",
@@ -149,7 +150,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   /** With the sample's handler. */
   private static final class Consume extends ScalingBenchmark {
 
-    private static final int PER_SECOND = 80;
+    private static final int PER_SECOND = 110;
 
     private final Distance toPubSub;
     private final Random random = new Random(1);
