@@ -4,10 +4,12 @@ SELECT concat_ws(
   'RESET ALL; DISCARD TEMP',
   -- This also drops a role.
   format('SET SESSION AUTHORIZATION %I', session_user),
-  'SET ROLE ' || quote_ident(nullif(current_setting('role'), 'none')),
+  'SET ROLE ' || quote_ident(nullif(current_user, session_user)),
   'SELECT ' || string_agg(format('pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), ', '))
 FROM pg_settings
 WHERE source = 'session'
+  -- Flyway restores what it changes, which leaves defaults that count as set.
+  AND setting IS DISTINCT FROM reset_val
   AND name !~ '^transaction_'
   -- The pool's connection-init-sql follows, and sets it.
   AND name <> 'lock_timeout'

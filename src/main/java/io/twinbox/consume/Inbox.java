@@ -2,11 +2,11 @@ package io.twinbox.consume;
 
 import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.database.FirstQuery;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -17,6 +17,7 @@ import org.apache.camel.spi.IdempotentRepository;
 import org.apache.camel.support.service.ServiceSupport;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -35,8 +36,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ConditionalOnRouteSet("consume")
 public class Inbox extends ServiceSupport implements IdempotentRepository {
 
-  private final String takeKey = SqlResources.read("sql/consume/take-key.sql");
-  private final String takeKeyInOrder = SqlResources.read("sql/consume/take-key-in-order.sql");
+  private final FirstQuery takeKey = new FirstQuery(SqlResources.read("sql/consume/take-key.sql"));
+  private final FirstQuery takeKeyInOrder =
+      new FirstQuery(SqlResources.read("sql/consume/take-key-in-order.sql"));
   private final String takeKeys = SqlResources.read("sql/consume/take-keys.sql");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
   private final String takeStored = SqlResources.read("sql/consume/take-stored.sql");
@@ -108,27 +110,29 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.isStored()) {
       return takeStored(delivery);
     }
-    boolean inOrder = delivery.waitsFor() != null;
-    try (PreparedStatement statement =
-        connection.prepareStatement(inOrder ? takeKeyInOrder : takeKey)) {
-      statement.setString(1, consumer);
-      statement.setString(2, delivery.key);
-      if (inOrder) {
-        statement.setString(3, delivery.waitsFor());
-      }
-      ResultSet row = statement.executeQuery();
-      boolean isNew = row.next();
-      if (isNew && inOrder && row.getBoolean("held_back")) {
-        throw delivery.notInTurn();
-      }
-      if (isNew && row.getBoolean("has_leftovers")) {
-        jdbc.queryForList(forget, Map.of("consumer", consumer, "key", delivery.key))
-            .forEach(call -> readCall(call, delivery));
-      }
-      return isNew;
+    String orderingKey = delivery.waitsFor();
+    ResultSetExtractor<Boolean> isNew = row -> isNew(row, delivery);
+    try {
+      return orderingKey == null
+          ? takeKey.run(connection, isNew, consumer, delivery.key)
+          : takeKeyInOrder.run(connection, isNew, consumer, delivery.key, orderingKey);
     } catch (SQLException e) {
       throw new UncategorizedSQLException("Taking the key", null, e);
     }
+  }
+
+  private boolean isNew(ResultSet row, Delivery delivery) throws SQLException {
+    if (!row.next()) {
+      return false;
+    }
+    if (delivery.waitsFor() != null && row.getBoolean("held_back")) {
+      throw delivery.notInTurn();
+    }
+    if (row.getBoolean("has_leftovers")) {
+      jdbc.queryForList(forget, Map.of("consumer", consumer, "key", delivery.key))
+          .forEach(call -> readCall(call, delivery));
+    }
+    return true;
   }
 
   private boolean takeStored(Delivery delivery) {

@@ -1,0 +1,52 @@
+package io.twinbox.database;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+import org.springframework.jdbc.core.ResultSetExtractor;
+
+/**
+ * A query that brings the BEGIN of its transaction along. PostgreSQL answers the driver's BEGIN
+ * with a separate packet, which costs both sides processor time.
+ */
+public final class FirstQuery {
+
+  private final String alone;
+  private final String withBegin;
+
+  public FirstQuery(String sql) {
+    alone = sql;
+    withBegin = "BEGIN;" + sql;
+  }
+
+  /** Runs the query in the connection's transaction, which may have begun already. */
+  public <T> T run(Connection transaction, ResultSetExtractor<T> reader, String... values)
+      throws SQLException {
+    BaseConnection driver = transaction.unwrap(BaseConnection.class);
+    boolean begins = driver.getTransactionState() == TransactionState.IDLE;
+    try (PreparedStatement query = transaction.prepareStatement(begins ? withBegin : alone)) {
+      for (int i = 0; i < values.length; i++) {
+        query.setString(i + 1, values[i]);
+      }
+      return reader.extractData(begins ? begin(driver, query) : query.executeQuery());
+    }
+  }
+
+  private static ResultSet begin(BaseConnection driver, PreparedStatement query)
+      throws SQLException {
+    // The driver then sends no BEGIN. Changing back does not commit.
+    driver.setAutoCommit(true);
+    try {
+      query.execute();
+    } finally {
+      if (!driver.isClosed()) {
+        driver.setAutoCommit(false);
+      }
+    }
+    query.getMoreResults();
+    return query.getResultSet();
+  }
+}
