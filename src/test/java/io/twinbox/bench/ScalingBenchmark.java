@@ -23,17 +23,16 @@ import org.springframework.util.FileSystemUtils;
  */
 public abstract class ScalingBenchmark extends TwinboxTest {
 
-  private static final Duration ROUND_TRIP = Duration.ofMillis(20);
   private static final int PATIENCE_SECONDS = 20;
 
   final List<TwinboxProcess> pods = new ArrayList<>();
   final Distance database;
   private final Map<Integer, Double> rateOfOne = new HashMap<>();
 
-  ScalingBenchmark() throws IOException {
+  ScalingBenchmark(Duration roundTrip) throws IOException {
     freshServices();
     database = new Distance(URI.create(databaseUrl.substring("jdbc:".length())).getPort());
-    database.roundTrip(ROUND_TRIP);
+    database.roundTrip(roundTrip);
   }
 
   /** Numbers of ordering keys: none, many and few. */
@@ -127,7 +126,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
     // The new pod has to start, and the running consume pods hold half a minute's work each.
-    addBacklog(keys, PATIENCE_SECONDS + 50);
+    addBacklog(keys, PATIENCE_SECONDS + 70);
     int pod = pods.size();
     start();
     long start = System.nanoTime();
@@ -150,12 +149,16 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   /** With the sample's handler. */
   private static final class Consume extends ScalingBenchmark {
 
-    private static final int PER_SECOND = 110;
+    /** With half of this, four processes come close to using two processors. */
+    private static final Duration ROUND_TRIP = Duration.ofMillis(40);
+
+    private static final int PER_SECOND = 60;
 
     private final Distance toPubSub;
     private final Random random = new Random(1);
 
     Consume() throws IOException {
+      super(ROUND_TRIP);
       createTopicAndSubscription(true);
       Image.build(this::configure);
       FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topicDir);
@@ -216,6 +219,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     private final List<Recorder> recorders = new ArrayList<>();
 
     Dispatch() throws IOException {
+      super(Duration.ofMillis(20));
       for (int keys : keys()) {
         jdbc.update(
             """
