@@ -76,7 +76,11 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   private void start() throws IOException {
     String url = databaseUrl.replaceFirst(":\\d+/", ":" + database.port() + "/");
     pods.add(
-        newPod().with("SPRING_DATASOURCE_URL", url + "?ApplicationName=pod" + pods.size()).start());
+        newPod()
+            .with("SPRING_DATASOURCE_URL", url + "?ApplicationName=pod" + pods.size())
+            // As in k8s/, where a job migrates.
+            .with("TWINBOX_MIGRATIONS", "wait")
+            .start());
   }
 
   private void warmUp() {
