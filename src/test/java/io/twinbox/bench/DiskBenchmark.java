@@ -47,10 +47,16 @@ public final class DiskBenchmark extends TwinboxTest {
     System.out.printf("MB per million events of %d characters%n", payload.length());
     for (String table :
         new String[] {"pubsub_outbox_done", "transactional_inbox", "pubsub_outbox"}) {
-      long bytes =
-          jdbc.queryForObject(
-              "SELECT pg_total_relation_size(CAST(? AS regclass))", Long.class, table);
-      System.out.printf("%-20s %,5d%n", table, bytes / count(table));
+      System.out.printf(
+          "%-20s %,5d, of which indexes %,d%n",
+          table,
+          bytesPerRow("pg_total_relation_size", table),
+          bytesPerRow("pg_indexes_size", table));
     }
+  }
+
+  private long bytesPerRow(String function, String table) {
+    return jdbc.queryForObject("SELECT " + function + "(CAST(? AS regclass))", Long.class, table)
+        / count(table);
   }
 }
