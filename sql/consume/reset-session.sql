@@ -2,8 +2,10 @@
 SELECT concat_ws(
   '; ',
   'RESET ALL; DISCARD TEMP',
-  -- This also drops a role.
-  format('SET SESSION AUTHORIZATION %I', session_user),
+  -- Both drop a role. The first is slower, but only a superuser can have become another user.
+  (SELECT CASE WHEN rolsuper THEN format('SET SESSION AUTHORIZATION %I', rolname) ELSE 'SET ROLE NONE' END
+   FROM pg_roles
+   WHERE rolname = session_user),
   'SET ROLE ' || quote_ident(nullif(current_user, session_user)),
   'SELECT ' || string_agg(format('pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), ', '))
 FROM pg_settings

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.database.SqlResources;
 import io.twinbox.testing.TwinboxTest;
+import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -18,7 +21,11 @@ class SessionResetTest extends TwinboxTest {
 
   @BeforeEach
   void connect() throws SQLException {
-    connection = new SingleConnectionDataSource(dataSource(databaseUrl).getConnection(), true);
+    connect(dataSource(databaseUrl).getConnection());
+  }
+
+  private void connect(Connection login) {
+    connection = new SingleConnectionDataSource(login, true);
     session = new JdbcTemplate(connection);
   }
 
@@ -39,6 +46,26 @@ class SessionResetTest extends TwinboxTest {
             session.queryForObject(
                 "SELECT current_user || ': ' || current_setting('search_path')", String.class))
         .isEqualTo("pg_monitor: ledger, public");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NOSUPERUSER, SET ROLE pg_monitor",
+    "SUPERUSER, SET SESSION AUTHORIZATION pg_monitor"
+  })
+  void aSessionThatHasBecomeAnotherUserIsItsOwnAgain(String kind, String change)
+      throws SQLException {
+    String user = "a " + kind;
+    jdbc.execute(
+        "CREATE ROLE \"%s\" %s LOGIN PASSWORD 'p' IN ROLE pg_monitor".formatted(user, kind));
+    connection.destroy();
+    connect(dataSource(databaseUrl).getConnection(user, "p"));
+    String reset = reset();
+
+    session.execute(change);
+    session.execute(reset);
+
+    assertThat(session.queryForObject("SELECT current_user", String.class)).isEqualTo(user);
   }
 
   @Test
