@@ -50,6 +50,9 @@ public class ConsumeBenchmark extends TwinboxTest {
   private final Random random = new Random(1);
   private final HikariDataSource pool = new HikariDataSource();
 
+  /** Has the rights of a deployed consumer. */
+  private final String user = "consume_" + UUID.randomUUID().toString().substring(0, 8);
+
   /** Processor seconds of Java, which includes the local Pub/Sub, and of PostgreSQL. */
   private final double[] used = new double[2];
 
@@ -59,6 +62,13 @@ public class ConsumeBenchmark extends TwinboxTest {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topicDir);
     jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
     jdbc.execute("ALTER TABLE ledger_entry ADD at timestamptz DEFAULT clock_timestamp()");
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    jdbc.execute(
+        "CREATE ROLE %s LOGIN PASSWORD '%s' IN ROLE twinbox_consume"
+            .formatted(user, LocalPostgres.PASSWORD));
+    jdbc.execute(
+        Files.readString(topicDir.resolve("business-grants.sql")).replace(":\"consumer\"", user));
   }
 
   private record Load(int customers, boolean ordered) {}
@@ -76,7 +86,7 @@ public class ConsumeBenchmark extends TwinboxTest {
       awaitCompiler();
     }
     System.out.println();
-    compare("Default settings, loopback", byHand, twinbox, usual, messages, rounds);
+    compare("Default settings, loopback", byHand, twinbox, usual, messages, 3 * rounds);
 
     ConsumeBenchmark farByHand = new ConsumeBenchmark().startByHand(true);
     ConsumeBenchmark far = new ConsumeBenchmark().startTwinbox(true, 1);
@@ -190,6 +200,8 @@ public class ConsumeBenchmark extends TwinboxTest {
     start(
         "consume",
         "spring.datasource.url=" + url(far),
+        "spring.datasource.username=" + user,
+        "twinbox.migrations=wait",
         "spring.jmx.enabled=true",
         "spring.jmx.unique-names=true",
         "management.metrics.use-global-registry=false",
@@ -200,7 +212,7 @@ public class ConsumeBenchmark extends TwinboxTest {
   /** The client's Subscriber and, for each message, one transaction with three statements. */
   private ConsumeBenchmark startByHand(boolean far) {
     pool.setJdbcUrl(url(far));
-    pool.setUsername(LocalPostgres.USER);
+    pool.setUsername(user);
     pool.setPassword(LocalPostgres.PASSWORD);
     pool.setMaximumPoolSize(THREADS);
     pool.setAutoCommit(false);
