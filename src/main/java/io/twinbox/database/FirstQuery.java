@@ -2,11 +2,10 @@ package io.twinbox.database;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
-import org.springframework.jdbc.core.ResultSetExtractor;
+import org.springframework.jdbc.core.StatementCallback;
 
 /**
  * A query that brings the BEGIN of its transaction along. PostgreSQL answers the driver's BEGIN
@@ -23,7 +22,7 @@ public final class FirstQuery {
   }
 
   /** Runs the query in the connection's transaction, which may have begun already. */
-  public <T> T run(Connection transaction, ResultSetExtractor<T> reader, String... values)
+  public <T> T run(Connection transaction, StatementCallback<T> reader, String... values)
       throws SQLException {
     BaseConnection driver = transaction.unwrap(BaseConnection.class);
     boolean begins = driver.getTransactionState() == TransactionState.IDLE;
@@ -31,12 +30,16 @@ public final class FirstQuery {
       for (int i = 0; i < values.length; i++) {
         query.setString(i + 1, values[i]);
       }
-      return reader.extractData(begins ? begin(driver, query) : query.executeQuery());
+      if (begins) {
+        begin(driver, query);
+      } else {
+        query.execute();
+      }
+      return reader.doInStatement(query);
     }
   }
 
-  private static ResultSet begin(BaseConnection driver, PreparedStatement query)
-      throws SQLException {
+  private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
     // The driver then sends no BEGIN. Changing back does not commit.
     driver.setAutoCommit(true);
     try {
@@ -47,6 +50,5 @@ public final class FirstQuery {
       }
     }
     query.getMoreResults();
-    return query.getResultSet();
   }
 }
