@@ -1,0 +1,71 @@
+package io.twinbox.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.testing.TwinboxProcess;
+import io.twinbox.testing.TwinboxTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Real processes drain a backlog that is large enough for {@link LookAhead}. */
+@Tag("long")
+class BacklogTest extends TwinboxTest {
+
+  private static final int EVENTS = 20_000;
+
+  @Test
+  void eachEventTakesEffectOnceDespiteDuplicatesFailingCopiesAndAKilledPod() {
+    createTopicAndSubscription();
+    jdbc.execute(
+        """
+        ALTER TABLE effect ADD CHECK (what <> 'fails');
+        CREATE TABLE taken (by_statement text);
+        CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS
+          'BEGIN INSERT INTO taken VALUES (current_query()); RETURN NULL; END';
+        CREATE TRIGGER record AFTER INSERT ON transactional_inbox FOR EACH ROW EXECUTE FUNCTION record();
+        """);
+    try (TwinboxProcess killed = pod("killed");
+        TwinboxProcess survivor = pod("survivor")) {
+      killed.ready();
+      survivor.ready();
+      pubSub.addBacklog(TOPIC_PATH, eventsWithCopies());
+
+      eventually().until(() -> count("effect") > EVENTS / 3);
+      killed.kill9();
+
+      eventually().atMost(Duration.ofMinutes(3)).until(() -> backlog() == 0);
+    }
+    assertThat(effects()).hasSize(EVENTS).doesNotHaveDuplicates();
+    assertThat(count("inbox_message WHERE state <> 'applied'")).isZero();
+    assertThat(count("taken WHERE by_statement LIKE '%look-ahead.sql%'")).isPositive();
+  }
+
+  private TwinboxProcess pod(String name) {
+    return configure(TwinboxProcess.classes(name), "consume")
+        .with("TWINBOX_CONSUME_MAX_ATTEMPTS", "1")
+        .start();
+  }
+
+  /** Half of the copies are close to their event. */
+  private static List<PubsubMessage> eventsWithCopies() {
+    Random random = new Random(1);
+    List<PubsubMessage> messages = new ArrayList<>();
+    for (int i = 0; i < EVENTS; i++) {
+      Map<String, String> key = Map.of("outbox_id", "id-" + i);
+      if (i % 5 == 0) {
+        int distance = random.nextInt(random.nextBoolean() ? 20 : 5_000);
+        messages.add(
+            Math.max(0, messages.size() - distance),
+            message(i % 200 == 0 ? "fails" : "event " + i, key, ""));
+      }
+      messages.add(message("event " + i, key, ""));
+    }
+    return messages;
+  }
+}
