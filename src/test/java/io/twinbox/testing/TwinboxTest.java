@@ -23,11 +23,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -64,6 +65,9 @@ public abstract class TwinboxTest {
 
   private static final LocalPostgres POSTGRES = startPostgres();
 
+  /** Instances that start together share the JVM's Logback, which one at a time may configure. */
+  private static final ReentrantLock LOGGING_SETUP = new ReentrantLock();
+
   protected Path topicDir;
   protected LocalPubSub pubSub;
   private ManagedChannel channel;
@@ -72,7 +76,7 @@ public abstract class TwinboxTest {
   protected String databaseUrl;
   private JdbcTemplate polled;
   private SingleConnectionDataSource polling;
-  private final List<ConfigurableApplicationContext> running = new ArrayList<>();
+  private final List<ConfigurableApplicationContext> running = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   protected void freshServices() throws IOException {
@@ -206,13 +210,21 @@ public abstract class TwinboxTest {
     }
     // Most tests need no port, and are faster without one.
     boolean web = all.containsKey("server.port");
-    ConfigurableApplicationContext context =
-        new SpringApplicationBuilder(TwinboxApplication.class)
-            .web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
-            .registerShutdownHook(false)
-            .run(all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));
-    running.add(context);
-    return context;
+    LOGGING_SETUP.lock();
+    try {
+      ConfigurableApplicationContext context =
+          new SpringApplicationBuilder(TwinboxApplication.class)
+              .web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+              .registerShutdownHook(false)
+              .initializers(prepared -> LOGGING_SETUP.unlock())
+              .run(all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));
+      running.add(context);
+      return context;
+    } finally {
+      if (LOGGING_SETUP.isHeldByCurrentThread()) {
+        LOGGING_SETUP.unlock();
+      }
+    }
   }
 
   /** Prepares a process with the same settings as {@link #start}. */
