@@ -11,11 +11,11 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * In a backlog, looks for what earlier deliveries have left of the next messages, so that each need
- * not look for itself: a stored copy, or a call. It never decides whether a message is a duplicate.
+ * In a backlog, looks up the stored copies and calls of the next messages with one query, so that
+ * they can skip their own lookup. It never decides whether a message is a duplicate.
  *
- * <p>Neither way of looking sees what another delivery leaves while the message is in this process.
- * Looking earlier misses no more than a handler would that takes {@link #VALID_FOR} longer.
+ * <p>Any lookup misses what another delivery does between it and the commit. This one lengthens
+ * that time by at most {@link #VALID_FOR}, as a slower handler would.
  */
 @Component
 @ConditionalOnRouteSet("consume")
