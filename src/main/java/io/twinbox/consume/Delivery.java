@@ -66,9 +66,6 @@ final class Delivery implements SafeCopyProperty {
   /** In a shared transaction, whether its key was new. Otherwise null. */
   Boolean isNew;
 
-  /** Set by {@link LookAhead}, as a value of {@code nanoTime}. */
-  volatile long noLeftoversUntil = System.nanoTime();
-
   /** Whether its attempt has ended with storing it. */
   boolean hasToWait;
 
@@ -107,11 +104,6 @@ final class Delivery implements SafeCopyProperty {
 
   boolean isStored() {
     return row != null;
-  }
-
-  /** Whether it may have a stored copy or a call. */
-  boolean mayHaveLeftovers() {
-    return call.began != null || System.nanoTime() - noLeftoversUntil >= 0;
   }
 
   /**

@@ -9,7 +9,6 @@ import io.twinbox.errors.RetryException.Retry;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.sql.Types;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,7 @@ import org.apache.camel.spi.IdempotentRepository;
 import org.apache.camel.support.service.ServiceSupport;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.core.StatementCallback;
+import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -38,8 +37,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   private final FirstQuery takeKey = new FirstQuery(SqlResources.read("sql/consume/take-key.sql"));
-  private final FirstQuery takeKeyOnly =
-      new FirstQuery(SqlResources.read("sql/consume/take-key-only.sql"));
   private final FirstQuery takeKeyInOrder =
       new FirstQuery(SqlResources.read("sql/consume/take-key-in-order.sql"));
   private final String takeKeys = SqlResources.read("sql/consume/take-keys.sql");
@@ -114,14 +111,11 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
       return takeStored(delivery);
     }
     String orderingKey = delivery.waitsFor();
-    StatementCallback<Boolean> isNew = result -> isNew(result.getResultSet(), delivery);
+    ResultSetExtractor<Boolean> isNew = row -> isNew(row, delivery);
     try {
-      if (orderingKey != null) {
-        return takeKeyInOrder.run(connection, isNew, consumer, delivery.key, orderingKey);
-      }
-      return delivery.mayHaveLeftovers()
+      return orderingKey == null
           ? takeKey.run(connection, isNew, consumer, delivery.key)
-          : takeKeyOnly.run(connection, Statement::getUpdateCount, consumer, delivery.key) == 1;
+          : takeKeyInOrder.run(connection, isNew, consumer, delivery.key, orderingKey);
     } catch (SQLException e) {
       throw new UncategorizedSQLException("Taking the key", null, e);
     }

@@ -130,11 +130,6 @@ final class Lanes {
     }
   }
 
-  /** Returns the messages that will probably begin next. */
-  synchronized List<Delivery> next(int most) {
-    return open.stream().limit(most).map(lane -> lane.messages.element()).toList();
-  }
-
   private Lane removeNext() {
     boolean newest = pace.newestIsNext() && !open.isEmpty() && !isStored(open.element());
     boolean waitsForMemory = false;

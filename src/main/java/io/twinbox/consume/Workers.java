@@ -25,7 +25,6 @@ class Workers implements DisposableBean {
   private final IdempotentCaller calls;
   private final SharedTransaction shared;
   private final DeadLetters deadLetters;
-  private final LookAhead lookAhead;
   private final LogAndRetry log;
 
   Workers(
@@ -33,12 +32,10 @@ class Workers implements DisposableBean {
       IdempotentCaller calls,
       SharedTransaction shared,
       DeadLetters deadLetters,
-      LookAhead lookAhead,
       LogAndRetry log) {
     this.calls = calls;
     this.shared = shared;
     this.deadLetters = deadLetters;
-    this.lookAhead = lookAhead;
     this.log = log;
     count = calls.hasRoute() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
     // A service's pace may allow so few calls at once that draining lanes would get them all.
@@ -71,9 +68,6 @@ class Workers implements DisposableBean {
         if (runs.size() == 1 && (messages.size() == 1 || messages.get(0).heldBack)) {
           applyOrStore(messages);
           lanes.release(runs.get(0), true);
-          if (!calls.hasRoute()) {
-            lookAhead.afterMessage(lanes);
-          }
         } else {
           attemptTogether(runs);
         }

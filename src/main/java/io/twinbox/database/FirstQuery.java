@@ -2,10 +2,11 @@ package io.twinbox.database;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
-import org.springframework.jdbc.core.StatementCallback;
+import org.springframework.jdbc.core.ResultSetExtractor;
 
 /**
  * A query that brings the BEGIN of its transaction along. PostgreSQL answers the driver's BEGIN
@@ -22,7 +23,7 @@ public final class FirstQuery {
   }
 
   /** Runs the query in the connection's transaction, which may have begun already. */
-  public <T> T run(Connection transaction, StatementCallback<T> reader, String... values)
+  public <T> T run(Connection transaction, ResultSetExtractor<T> reader, String... values)
       throws SQLException {
     BaseConnection driver = transaction.unwrap(BaseConnection.class);
     boolean begins = driver.getTransactionState() == TransactionState.IDLE;
@@ -30,16 +31,12 @@ public final class FirstQuery {
       for (int i = 0; i < values.length; i++) {
         query.setString(i + 1, values[i]);
       }
-      if (begins) {
-        begin(driver, query);
-      } else {
-        query.execute();
-      }
-      return reader.doInStatement(query);
+      return reader.extractData(begins ? begin(driver, query) : query.executeQuery());
     }
   }
 
-  private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
+  private static ResultSet begin(BaseConnection driver, PreparedStatement query)
+      throws SQLException {
     // The driver then sends no BEGIN. Changing back does not commit.
     driver.setAutoCommit(true);
     try {
@@ -50,5 +47,6 @@ public final class FirstQuery {
       }
     }
     query.getMoreResults();
+    return query.getResultSet();
   }
 }

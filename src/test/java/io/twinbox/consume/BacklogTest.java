@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real processes drain a backlog that is large enough for {@link LookAhead}. */
+/** Real processes drain a large backlog. */
 @Tag("long")
 class BacklogTest extends TwinboxTest {
 
@@ -22,14 +22,7 @@ class BacklogTest extends TwinboxTest {
   @Test
   void eachEventTakesEffectOnceDespiteDuplicatesFailingCopiesAndAKilledPod() {
     createTopicAndSubscription();
-    jdbc.execute(
-        """
-        ALTER TABLE effect ADD CHECK (what <> 'fails');
-        CREATE TABLE taken (by_statement text);
-        CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS
-          'BEGIN INSERT INTO taken VALUES (current_query()); RETURN NULL; END';
-        CREATE TRIGGER record AFTER INSERT ON transactional_inbox FOR EACH ROW EXECUTE FUNCTION record();
-        """);
+    jdbc.execute("ALTER TABLE effect ADD CHECK (what <> 'fails')");
     try (TwinboxProcess killed = pod("killed");
         TwinboxProcess survivor = pod("survivor")) {
       killed.ready();
@@ -43,7 +36,6 @@ class BacklogTest extends TwinboxTest {
     }
     assertThat(effects()).hasSize(EVENTS).doesNotHaveDuplicates();
     assertThat(count("inbox_message WHERE state <> 'applied'")).isZero();
-    assertThat(count("taken WHERE by_statement LIKE '%look-ahead.sql%'")).isPositive();
   }
 
   private TwinboxProcess pod(String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.testing.TwinboxTest;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FirstQueryTest extends TwinboxTest {
 
-  private final FirstQuery insert = new FirstQuery("INSERT INTO taken VALUES (CAST(? AS int))");
+  private final FirstQuery insert =
+      new FirstQuery("INSERT INTO taken VALUES (CAST(? AS int)) RETURNING id");
 
   /** The driver prepares a statement on the server from its fifth use. */
   @ParameterizedTest
@@ -21,8 +23,8 @@ class FirstQueryTest extends TwinboxTest {
   void itCommitsAndRollsBackWithWhatFollows(String options) throws SQLException {
     try (Connection connection = connect(options)) {
       for (int id = 1; id <= 8; id++) {
-        assertThat(insert.run(connection, Statement::getUpdateCount, "" + id)).isOne();
-        assertThat(insert.run(connection, Statement::getUpdateCount, "" + -id)).isOne();
+        insert.run(connection, ResultSet::next, "" + id);
+        assertThat(insert.run(connection, ResultSet::next, "" + -id)).isTrue();
         assertThat(count("taken WHERE abs(id) = " + id)).isZero();
         if (id % 2 == 0) {
           connection.commit();
@@ -39,7 +41,7 @@ class FirstQueryTest extends TwinboxTest {
   void afterItsFailureTheConnectionStillCommitsNothingByItself() throws SQLException {
     try (Connection connection = connect("");
         Statement statement = connection.createStatement()) {
-      assertThatThrownBy(() -> insert.run(connection, Statement::getUpdateCount, "no number"))
+      assertThatThrownBy(() -> insert.run(connection, ResultSet::next, "no number"))
           .hasFieldOrPropertyWithValue("SQLState", "22P02");
       connection.rollback();
 
