@@ -17,7 +17,10 @@ import org.apache.camel.spi.IdempotentRepository;
 import org.apache.camel.support.service.ServiceSupport;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.ColumnMapRowMapper;
 import org.springframework.jdbc.core.ResultSetExtractor;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -36,12 +39,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ConditionalOnRouteSet("consume")
 public class Inbox extends ServiceSupport implements IdempotentRepository {
 
-  private final FirstQuery takeKey = new FirstQuery(SqlResources.read("sql/consume/take-key.sql"));
-  private final FirstQuery takeKeyInOrder =
-      new FirstQuery(SqlResources.read("sql/consume/take-key-in-order.sql"));
-  private final String takeKeys = SqlResources.read("sql/consume/take-keys.sql");
+  private final FirstQuery takeKey = new FirstQuery(statement("take-key"));
+  private final FirstQuery takeKeyInOrder = new FirstQuery(statement("take-key-in-order"));
+  private final String takeKeys = statement("take-keys");
   private final String forget = SqlResources.read("sql/consume/forget.sql");
-  private final String takeStored = SqlResources.read("sql/consume/take-stored.sql");
+  private final String takeStored = statement("take-stored");
   private final NamedParameterJdbcTemplate jdbc;
   private final LockWaits lockWaits;
   private final IdempotentCaller calls;
@@ -64,12 +66,30 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     this.consumer = consumer;
   }
 
+  /**
+   * A handler's {@code currval} or {@code lastval} must not return what the session has drawn for
+   * another message or for Twinbox, so each statement that takes keys makes the session forget it.
+   */
+  private static String statement(String name) {
+    return SqlResources.read("sql/consume/" + name + ".sql") + "\n;DISCARD SEQUENCES";
+  }
+
+  /** Reads the rows of the first statement. The driver's {@code executeQuery} allows only one. */
+  private <T> List<T> query(String sql, MapSqlParameterSource parameters, RowMapper<T> reader) {
+    return jdbc.execute(
+        sql,
+        parameters,
+        statement -> {
+          statement.execute();
+          return new RowMapperResultSetExtractor<>(reader).extractData(statement.getResultSet());
+        });
+  }
+
   /** Takes the keys of messages that share a transaction, and returns those that need not wait. */
   List<Delivery> takeKeys(List<Delivery> messages) {
     lockWaits.watch(transaction(), null);
-    // No message's last statement is the last of this transaction.
-    sessionReset.afterCommit().hold();
-    return jdbc.query(
+    sessionReset.afterTransaction();
+    return query(
         takeKeys,
         new MapSqlParameterSource("consumer", consumer)
             .addValue("keys", messages.stream().map(message -> message.key).toArray(String[]::new))
@@ -99,7 +119,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     }
     afterCommit(() -> restoreCheck.applied(key));
     if (delivery.isNew == null) {
-      sessionReset.afterCommit();
+      sessionReset.afterTransaction();
     }
     return true;
   }
@@ -137,13 +157,15 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
 
   private boolean takeStored(Delivery delivery) {
     Map<String, Object> row =
-        jdbc.queryForMap(
-            takeStored,
-            new MapSqlParameterSource("consumer", consumer)
-                .addValue("key", delivery.key, Types.VARCHAR)
-                .addValue("id", delivery.row.id())
-                .addValue("orderingKey", delivery.message.getOrderingKey())
-                .addValue("takeNext", delivery.source.mayTakeNext()));
+        query(
+                takeStored,
+                new MapSqlParameterSource("consumer", consumer)
+                    .addValue("key", delivery.key, Types.VARCHAR)
+                    .addValue("id", delivery.row.id())
+                    .addValue("orderingKey", delivery.message.getOrderingKey())
+                    .addValue("takeNext", delivery.source.mayTakeNext()),
+                new ColumnMapRowMapper())
+            .get(0);
     readCall(row, delivery);
     if (row.get("id") != null) {
       afterCommit(() -> delivery.source.tookNext(row));

@@ -2,7 +2,6 @@ package io.twinbox.database;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
@@ -31,12 +30,16 @@ public final class FirstQuery {
       for (int i = 0; i < values.length; i++) {
         query.setString(i + 1, values[i]);
       }
-      return reader.extractData(begins ? begin(driver, query) : query.executeQuery());
+      if (begins) {
+        begin(driver, query);
+      } else {
+        query.execute();
+      }
+      return reader.extractData(query.getResultSet());
     }
   }
 
-  private static ResultSet begin(BaseConnection driver, PreparedStatement query)
-      throws SQLException {
+  private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
     // The driver then sends no BEGIN. Changing back does not commit.
     driver.setAutoCommit(true);
     try {
@@ -47,6 +50,5 @@ public final class FirstQuery {
       }
     }
     query.getMoreResults();
-    return query.getResultSet();
   }
 }

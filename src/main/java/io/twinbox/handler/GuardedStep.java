@@ -1,7 +1,6 @@
 package io.twinbox.handler;
 
 import com.google.common.base.Throwables;
-import io.twinbox.database.Commit;
 import org.apache.camel.AsyncCallback;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
@@ -17,7 +16,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class GuardedStep extends DelegateAsyncProcessor {
 
   private final boolean inTransaction;
-  private final boolean isLast;
   private final boolean runsStatement;
   private final String sqlFile;
 
@@ -29,14 +27,12 @@ final class GuardedStep extends DelegateAsyncProcessor {
   }
 
   /**
-   * @param isLast whether it is or contains the {@link LastStatement}
    * @param sqlFile the name of the file with the step's statement, or null
    */
-  GuardedStep(Processor step, boolean inTransaction, boolean isLast, String sqlFile) {
-    super(isLast && LastStatement.isPlainSql(step) ? new LastStatement(step) : step);
+  GuardedStep(Processor step, boolean inTransaction, String sqlFile) {
+    super(step);
     this.sqlFile = sqlFile;
     this.inTransaction = inTransaction;
-    this.isLast = isLast;
     this.runsStatement =
         step instanceof Enricher enrich
                 && enrich.getExpression().toString().matches("(?s)(sql|jdbc):.*")
@@ -53,18 +49,7 @@ final class GuardedStep extends DelegateAsyncProcessor {
               "This step was reached outside the message's transaction. Only the route apply may call the handler, and no step may continue on another thread."));
       return done(exchange, callback, true);
     }
-    Commit commit = isLast ? null : Commit.current();
-    if (commit == null) {
-      return super.process(exchange, synchronously -> done(exchange, callback, synchronously));
-    }
-    // This step may call the handler again, whose last statement is then not the last.
-    commit.hold();
-    return super.process(
-        exchange,
-        synchronously -> {
-          commit.release();
-          done(exchange, callback, synchronously);
-        });
+    return super.process(exchange, synchronously -> done(exchange, callback, synchronously));
   }
 
   private boolean done(Exchange exchange, AsyncCallback callback, boolean synchronously) {
@@ -91,7 +76,7 @@ final class GuardedStep extends DelegateAsyncProcessor {
             }
           });
     }
-    if (exchange.getException() != null && !commitHasRun()) {
+    if (exchange.getException() != null) {
       String step = failedStep(exchange);
       if (step != null) {
         exchange.setProperty(HandlerGuard.FAILED_STEP, step);
@@ -102,12 +87,6 @@ final class GuardedStep extends DelegateAsyncProcessor {
     }
     callback.done(synchronously);
     return synchronously;
-  }
-
-  /** An error is then from the commit, and not from this step. */
-  private static boolean commitHasRun() {
-    Commit commit = Commit.current();
-    return commit != null && commit.hasRun();
   }
 
   private String failedStep(Exchange exchange) {

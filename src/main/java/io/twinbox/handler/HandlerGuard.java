@@ -216,15 +216,14 @@ public class HandlerGuard implements RouteBuilderLifecycleStrategy, InterceptStr
     if (step instanceof ConvertBodyDefinition convert
         && convert.getType().matches("(java\\.lang\\.)?String")) {
       String charset = CamelContextHelper.parseText(camel, convert.getCharset());
-      return new GuardedStep(new StrictDecoding(target, charset), kind.inTransaction, false, null);
+      return new GuardedStep(new StrictDecoding(target, charset), kind.inTransaction, null);
     }
     if (kind == RouteFile.CALL
         && step instanceof ToDefinition to
         && camel.getEndpoint(to.getUri()) instanceof SqlEndpoint sql) {
-      return new GuardedStep(new LookupStep(to, sql), false, false, sqlFile(step));
+      return new GuardedStep(new LookupStep(to, sql), false, sqlFile(step));
     }
-    return new GuardedStep(
-        target, kind.inTransaction, LastStatement.isOrContains(step, target, camel), sqlFile(step));
+    return new GuardedStep(target, kind.inTransaction, sqlFile(step));
   }
 
   private static String sqlFile(NamedNode step) {

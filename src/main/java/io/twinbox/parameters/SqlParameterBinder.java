@@ -3,7 +3,6 @@ package io.twinbox.parameters;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
-import io.twinbox.database.Commit;
 import io.twinbox.parameters.SqlParameters.Placeholder;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGConnection;
@@ -29,9 +27,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   /** How long types are used without asking whether a migration has changed them. */
   private static final long TRUSTED_NANOS = Duration.ofSeconds(1).toNanos();
-
-  private static final Pattern WITHOUT_ROWS =
-      Pattern.compile("(?is)\\s*(insert|update|delete|merge)\\b(?!.*\\breturning\\b)[^;]*;?\\s*");
 
   private final Map<String, Parsed> statements =
       CacheBuilder.newBuilder().maximumSize(100).<String, Parsed>build().asMap();
@@ -56,7 +51,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     final SqlParameters parameters;
     final String jdbc;
     final boolean hasLists;
-    final boolean returnsNoRows;
     final List<ValueSource> sources = new ArrayList<>();
     final List<Boolean> inList = new ArrayList<>();
     final Map<PGConnection, ParameterTypes> preparedWith = new MapMaker().weakKeys().makeMap();
@@ -66,7 +60,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
       this.parameters = parameters;
       jdbc = parameters.jdbc(parameter -> 1);
       hasLists = parameters.all().stream().anyMatch(Placeholder::list);
-      returnsNoRows = WITHOUT_ROWS.matcher(parameters.code()).matches();
       if (parameters.haveNames()) {
         for (Placeholder parameter : parameters.all()) {
           sources.add(new ValueSource(parameter.name()));
@@ -115,13 +108,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   public String prepareQuery(String sql, boolean allowNamedParameters, Exchange exchange) {
     ValueSource.rememberBody(exchange);
     Parsed statement = parse(sql);
-    String jdbc = withLists(statement, exchange);
-    // Reading rows can fail, which must still roll the message back.
-    Commit commit = statement.returnsNoRows ? Commit.current() : null;
-    return commit == null ? jdbc : commit.behind(jdbc);
-  }
-
-  private static String withLists(Parsed statement, Exchange exchange) {
     if (!statement.hasLists) {
       return statement.jdbc;
     }

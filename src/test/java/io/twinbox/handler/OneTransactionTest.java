@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.consume.DeadLetters;
@@ -12,6 +13,8 @@ import org.apache.camel.Exchange;
 import org.apache.camel.ProducerTemplate;
 import org.apache.camel.spi.CamelEvent;
 import org.apache.camel.support.EventNotifierSupport;
+import org.apache.camel.support.PluginHelper;
+import org.apache.camel.support.ResourceHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,10 +23,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A handler's last statement takes the commit along, and no other statement does. */
+/** A message commits at the end of {@code transacted}, and leaves nothing in its session. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class LastStatementTest extends TwinboxTest {
+class OneTransactionTest extends TwinboxTest {
 
   private static final String SCHEMA =
       """
@@ -35,6 +40,7 @@ class LastStatementTest extends TwinboxTest {
       END $$;
       CREATE TRIGGER check_effect BEFORE INSERT ON effect FOR EACH ROW EXECUTE FUNCTION check_effect();
       CREATE TABLE once (n int UNIQUE DEFERRABLE INITIALLY DEFERRED);
+      CREATE SEQUENCE order_id;
       CREATE TABLE cannot_reset (pid int);
       """;
 
@@ -104,11 +110,12 @@ class LastStatementTest extends TwinboxTest {
         "{choice: {when: [{constant: false, steps: [THROW]}], otherwise: {steps: [POST]}}}",
         "{filter: {constant: true, steps: [{step: {steps: [POST]}}]}}"
       })
-  void theLastStatementCommits(String steps) throws Exception {
+  void nothingIsCommittedBeforeTheHandlerHasReturned(String steps) throws Exception {
     handle(steps);
 
     assertThat(apply()).isNull();
-    assertThat(effectsAfterHandler).isOne();
+    assertThat(effectsAfterHandler).isZero();
+    assertThat(effects()).containsExactly("posted");
     assertThat(count("transactional_inbox")).isOne();
   }
 
@@ -163,7 +170,7 @@ class LastStatementTest extends TwinboxTest {
   }
 
   @Test
-  void theSessionIsResetAfterTheLastStatement() throws Exception {
+  void theSessionIsResetAfterTheCommit() throws Exception {
     handle(
         "{to: \"sql:INSERT INTO effect VALUES (current_setting('TimeZone') || left(set_config('TimeZone', 'Antarctica/Troll', false), 0))\"}");
 
@@ -172,6 +179,50 @@ class LastStatementTest extends TwinboxTest {
       assertThat(apply()).isNull();
     }
     assertThat(effects()).hasSize(13).doesNotContain("Antarctica/Troll");
+  }
+
+  @Test
+  void aStepAfterTheHandlerRollsItBackIfItFails() throws Exception {
+    handle("POST");
+    String route =
+        new ClassPathResource("routes/consume/apply.camel.yaml").getContentAsString(UTF_8);
+    String step =
+        "- throwException: {exceptionType: java.lang.Exception, message: fails on purpose}";
+    replaceApply(route + " ".repeat(20) + step);
+    try {
+      assertThat(apply()).contains("fails on purpose");
+    } finally {
+      replaceApply(route);
+    }
+
+    assertThat(effects()).isEmpty();
+    assertThat(count("transactional_inbox")).isZero();
+  }
+
+  private void replaceApply(String route) throws Exception {
+    PluginHelper.getRoutesLoader(twinbox.getBean(CamelContext.class))
+        .updateRoutes(ResourceHelper.fromString("apply.camel.yaml", route));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"currval('order_id')", "lastval()"})
+  void aHandlerGetsNoNumberThatItsSessionHasDrawnBefore(String function) throws Exception {
+    handle("{to: \"sql:INSERT INTO effect SELECT %s\"}".formatted(function));
+    // The pool gives a thread the connection that it had last.
+    twinbox.getBean(JdbcTemplate.class).execute("SELECT nextval('order_id')");
+
+    assertThat(apply()).contains("is not yet defined in this session");
+    assertThat(effects()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST", "THROW"})
+  void aHandlersAdvisoryLockEndsWithItsTransaction(String lastStep) throws Exception {
+    handle("{to: 'sql:SELECT pg_advisory_lock(7)'}, " + lastStep);
+
+    apply();
+
+    assertThat(count("pg_locks WHERE locktype = 'advisory' AND objid = 7")).isZero();
   }
 
   @Test
