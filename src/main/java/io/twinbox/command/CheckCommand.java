@@ -88,9 +88,11 @@ final class CheckCommand implements Callable<Integer> {
 
   private List<Finding> check(Path folder, Consumer<Finding> warnings)
       throws SQLException, IOException {
-    if (database || local == null) {
-      return TopicCheck.check(
-          folder, database ? new Databases(environment).primary() : null, warnings);
+    if (database) {
+      return TopicTests.check(folder, new Databases(environment).primary(), warnings);
+    }
+    if (local == null) {
+      return TopicCheck.check(folder, null, warnings);
     }
     if (!Folders.tables(folder).isEmpty()) {
       return TopicTests.checkWithTables(folder, local.postgres(), warnings);

@@ -67,6 +67,11 @@ public final class SqlState {
     return any(failure, "55P03"::equals);
   }
 
+  /** Whether a savepoint, or its whole transaction, no longer exists. */
+  public static boolean isMissingSavepoint(Throwable failure) {
+    return any(failure, state -> state.equals("3B001") || state.equals("25P01"));
+  }
+
   public static boolean isCancelled(Throwable failure) {
     return any(failure, "57014"::equals);
   }

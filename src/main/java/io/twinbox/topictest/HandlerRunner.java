@@ -20,6 +20,7 @@ import java.util.Objects;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.RuntimeCamelException;
+import org.apache.camel.builder.RouteBuilder;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
@@ -41,7 +42,26 @@ final class HandlerRunner implements AutoCloseable {
     Path file = topicDir.resolve("call.camel.yaml");
     call = Files.exists(file) ? new TestedCall(camel, file, settings) : null;
     RouteLoader.loadHandler(camel, topicDir, database.connection, null);
+    addApply();
     camel.start();
+  }
+
+  /** The route apply, without the inbox. */
+  private void addApply() {
+    camel.getRegistry().bind("transactionManager", new SavepointTransactions(database));
+    try {
+      RouteBuilder.addRoutes(
+          camel,
+          routes ->
+              routes
+                  .from("direct:apply")
+                  .routeId("apply")
+                  .streamCache("false")
+                  .transacted()
+                  .to("direct:handle"));
+    } catch (Exception e) {
+      throw RuntimeCamelException.wrapRuntimeCamelException(e);
+    }
   }
 
   private PubsubMessage message(Map<String, Object> event) {
@@ -120,19 +140,13 @@ final class HandlerRunner implements AutoCloseable {
    * @throws IllegalStateException says why the event is rejected
    */
   void apply(Map<String, Object> event, String response) {
-    Exchange exchange = camel.getEndpoint("direct:handle").createExchange();
+    Exchange exchange = camel.getEndpoint("direct:apply").createExchange();
     Messages.copy(message(event), exchange.getMessage());
     exchange.setVariable(IdempotentCaller.RESPONSE, response);
-    try {
-      database.inSavepoint(
-          () -> {
-            camel.createProducerTemplate().send("direct:handle", exchange);
-            if (exchange.getException() != null) {
-              throw RuntimeCamelException.wrapRuntimeCamelException(exchange.getException());
-            }
-          });
-    } catch (RuntimeException e) {
-      throw new IllegalStateException(DeadLetters.reason(exchange, e), e);
+    Exception failure =
+        camel.createProducerTemplate().send("direct:apply", exchange).getException();
+    if (failure != null) {
+      throw new IllegalStateException(DeadLetters.reason(exchange, failure), failure);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.twinbox.topictest;
 
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.SqlState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -7,24 +9,24 @@ import java.util.Map;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.postgresql.PGConnection;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.DefaultTransactionDefinition;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * A database where nothing is committed. Everything runs in one transaction that is rolled back,
- * and each message's transaction is a savepoint in it.
+ * A database where nothing is committed. Everything runs in one transaction, which PostgreSQL
+ * itself refuses to commit, whoever asks for it.
  */
 final class Sandbox implements AutoCloseable {
 
+  private static final String ENDED =
+      "The handler has ended its transaction, for example with a commit in a bean. Nothing was"
+          + " committed here. In production, it would separate the event's effect from its key in"
+          + " the inbox. Leave commit and rollback to Twinbox.";
+
   final SingleConnectionDataSource connection;
   final NamedParameterJdbcTemplate jdbc;
-  private final TransactionStatus everything;
-  private final TransactionTemplate savepoint;
+  private boolean hasEnded;
 
   /**
    * @param lockTimeout how long to wait for what others have locked
@@ -33,15 +35,11 @@ final class Sandbox implements AutoCloseable {
     Connection target = server.getConnection();
     // Prepared statements would remember tables that are gone.
     target.unwrap(PGConnection.class).setPrepareThreshold(0);
+    target.setAutoCommit(false);
     connection = new SingleConnectionDataSource(target, true);
     jdbc = new NamedParameterJdbcTemplate(connection);
-    JdbcTransactionManager transactions = new JdbcTransactionManager(connection);
-    everything = transactions.getTransaction(null);
-    savepoint =
-        new TransactionTemplate(
-            transactions,
-            new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NESTED));
-    execute("SET LOCAL lock_timeout = '%s'; SELECT pg_current_xact_id()".formatted(lockTimeout));
+    execute(SqlResources.read("sql/test/never-commit.sql"));
+    strings("SELECT set_config('lock_timeout', :timeout, true)", Map.of("timeout", lockTimeout));
   }
 
   void execute(String sql) {
@@ -53,28 +51,46 @@ final class Sandbox implements AutoCloseable {
     return jdbc.queryForList(sql, parameters, String.class);
   }
 
-  /** Runs the work, and rolls back what it has written. */
+  /**
+   * Runs the work, and rolls back what it has written.
+   *
+   * @throws IllegalArgumentException if this or earlier work has ended the transaction
+   */
   <T> T undo(Supplier<T> work) {
-    return savepoint.execute(
-        transaction -> {
-          transaction.setRollbackOnly();
-          return work.get();
-        });
+    requireTransaction();
+    execute("SAVEPOINT twinbox_work");
+    try {
+      return work.get();
+    } finally {
+      rollBackTo("twinbox_work");
+      requireTransaction();
+    }
   }
 
-  /** Runs the work, and rolls it back if it fails or violates a deferred constraint. */
-  void inSavepoint(Runnable work) {
-    savepoint.executeWithoutResult(
-        transaction -> {
-          work.run();
-          // Deferred constraints stay deferred.
-          execute("SAVEPOINT checked; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO checked");
-        });
+  void rollBackTo(String savepoint) {
+    try {
+      execute("ROLLBACK TO %1$s; RELEASE %1$s".formatted(savepoint));
+    } catch (DataAccessException e) {
+      if (!SqlState.isMissingSavepoint(e)) {
+        throw e;
+      }
+      hasEnded = true;
+    }
+  }
+
+  private void requireTransaction() {
+    if (hasEnded) {
+      throw new IllegalArgumentException(ENDED);
+    }
   }
 
   @Override
   public void close() {
-    savepoint.getTransactionManager().rollback(everything);
-    connection.destroy();
+    try {
+      // A pooler may give the session to someone else.
+      execute("ROLLBACK; RESET default_transaction_read_only");
+    } finally {
+      connection.destroy();
+    }
   }
 }

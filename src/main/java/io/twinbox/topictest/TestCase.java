@@ -218,8 +218,6 @@ final class TestCase {
     }
     mistakes.addAll(wrongRequests);
     if (mistakes.isEmpty()) {
-      // Deferred triggers may write, too.
-      database.execute("SET CONSTRAINTS ALL IMMEDIATE");
       file.map(test.get("expect"))
           .forEach((table, rows) -> mistakes.addAll(compare(table, file.list(rows))));
     }

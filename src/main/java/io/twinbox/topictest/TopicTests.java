@@ -55,6 +55,14 @@ public final class TopicTests {
     return results;
   }
 
+  /** Checks a folder with the tables that the database has. */
+  public static List<Finding> check(Path topicDir, DataSource server, Consumer<Finding> warnings)
+      throws SQLException {
+    try (Sandbox database = new Sandbox(server, "0")) {
+      return TopicCheck.check(topicDir, database.connection, warnings);
+    }
+  }
+
   /** Checks a folder with the tables that its tests have. */
   public static List<Finding> checkWithTables(
       Path topicDir, DataSource server, Consumer<Finding> warnings)

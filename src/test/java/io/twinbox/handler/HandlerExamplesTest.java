@@ -3,9 +3,12 @@ package io.twinbox.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.testing.TwinboxTest;
+import io.twinbox.topictest.Rehearsal;
+import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -47,6 +50,8 @@ class HandlerExamplesTest extends TwinboxTest {
 
         -- End
         """);
+    topicFile("topic.properties", "topic.name=orders\ntwinbox.consumer=ledger");
+    put(MESSAGE);
     createTopicAndSubscription();
     ApplicationContext twinbox = start("consume", "twinbox.reload=true");
     for (Path example : examples("accepted")) {
@@ -61,10 +66,43 @@ class HandlerExamplesTest extends TwinboxTest {
       assertThat(jdbc.queryForList("SELECT id || project FROM projects", String.class))
           .as(key)
           .containsExactly("1Camel");
+      assertSameRowsInATest(key);
+      assertRehearsalChangesNothing(key);
     }
     // The second object would be lost.
     publish(MESSAGE + MESSAGE, Map.of("outbox_id", "two"));
     eventually().until(() -> count("inbox_failing") == 1);
+  }
+
+  private void assertSameRowsInATest(String example) throws Exception {
+    String rows = jdbc.queryForObject("SELECT json_agg(projects) FROM projects", String.class);
+    jdbc.execute("TRUNCATE projects");
+    topicFile(
+        "example.test.yaml",
+        "- {name: example, events: [payload: %s], expect: {projects: %s}}"
+            .formatted(MESSAGE.strip(), rows));
+
+    assertThat(TopicTests.run(topicDir, jdbc.getDataSource(), Map.of()))
+        .as(example)
+        .containsExactly(new TopicTests.Result("example", List.of()));
+    assertThat(count("projects")).as(example).isZero();
+  }
+
+  private void assertRehearsalChangesNothing(String example) throws Exception {
+    String everyTable =
+        """
+        SELECT query_to_xml('SELECT count(*), max(CAST(xmin AS text)) FROM ' || tablename, false, false, '')
+        FROM pg_tables
+        WHERE schemaname = 'public' AND tablename <> 'transactional_inbox_consumer'
+        ORDER BY tablename
+        """;
+    List<String> before = jdbc.queryForList(everyTable, String.class);
+    List<String> output = new ArrayList<>();
+
+    Rehearsal.run(topicDir, topicDir, jdbc.getDataSource(), 10, output::add);
+
+    assertThat(output).as(example).containsExactly("0 of 1 events have another effect");
+    assertThat(jdbc.queryForList(everyTable, String.class)).as(example).isEqualTo(before);
   }
 
   static List<Path> examples(String folder) throws IOException {

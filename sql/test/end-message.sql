@@ -1,0 +1,22 @@
+-- Does for a message's savepoint what its commit would do: runs deferred triggers and constraints, and drops its temporary tables.
+DO $$
+DECLARE
+  statement text;
+BEGIN
+  SET CONSTRAINTS ALL IMMEDIATE;
+  -- No statement restores their initial modes.
+  SET CONSTRAINTS ALL DEFERRED;
+  FOR statement IN
+    SELECT format('SET CONSTRAINTS %s.%I IMMEDIATE', CAST(connamespace AS regnamespace), conname)
+    FROM pg_constraint
+    WHERE condeferrable AND NOT condeferred AND has_schema_privilege(connamespace, 'USAGE') AND NOT pg_is_other_temp_schema(connamespace)
+    UNION ALL
+    SELECT format('DROP %s IF EXISTS pg_temp.%I CASCADE', CASE relkind WHEN 'v' THEN 'VIEW' WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, relname)
+    FROM pg_class
+    WHERE relnamespace = pg_my_temp_schema() AND relkind IN ('r', 'p', 'v', 'S') AND relname NOT IN ('emitted_events', 'deleted_before')
+    ORDER BY 1 DESC
+  LOOP
+    EXECUTE statement;
+  END LOOP;
+END
+$$
