@@ -82,6 +82,7 @@ CREATE TABLE pubsub_outbox (
 CREATE INDEX pubsub_outbox_by_age ON pubsub_outbox (created_at);
 CREATE INDEX pubsub_outbox_by_ordering_key ON pubsub_outbox (ordering_key) WHERE ordering_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_by_topic ON pubsub_outbox (topic_name, created_at);
+CREATE TRIGGER pubsub_outbox_empty_queue AFTER TRUNCATE ON pubsub_outbox FOR EACH STATEMENT EXECUTE FUNCTION pubsub_outbox_empty_queue();
 CREATE TRIGGER pubsub_outbox_enqueue AFTER INSERT ON pubsub_outbox REFERENCING NEW TABLE AS inserted FOR EACH STATEMENT EXECUTE FUNCTION pubsub_outbox_enqueue();
 CREATE TRIGGER pubsub_outbox_enqueue_in_replica_role AFTER INSERT ON pubsub_outbox REFERENCING NEW TABLE AS inserted FOR EACH STATEMENT WHEN (current_setting('twinbox.emitting'::text, true) = 'on'::text) EXECUTE FUNCTION pubsub_outbox_enqueue();
 CREATE TRIGGER pubsub_outbox_keep_queued AFTER DELETE ON pubsub_outbox REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION pubsub_outbox_keep_queued();
@@ -149,13 +150,16 @@ CREATE TABLE transactional_inbox_call (
   last_called_at timestamptz,
   -- When each attempt began that has not ended. That of a process that has died counts for 10 minutes.
   running timestamptz[] NOT NULL DEFAULT '{}'::timestamp with time zone[],
-  -- The rows that the open calls have read, by statement. A repeat gets these instead of the current ones.
+  -- The rows that pods of 0.5.0 have kept, by statement.
   lookups jsonb,
   -- Set by inbox-history. The message takes effect without a call, and without a response.
   waived boolean NOT NULL DEFAULT false,
+  -- By lookup: a hash of its values, its rows, and how many attempts have made a request with them that may have taken
+  -- effect (uses).
+  kept_rows jsonb,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
-CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL AND new.open_calls = 0) EXECUTE FUNCTION call_forget_lookups();
+CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();
 
 -- The subscription whose messages each consumer name stands for, and when a process has last read it.
 CREATE TABLE transactional_inbox_consumer (
@@ -474,8 +478,9 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Defined in V15.
 
 -- call_forget_lookups() RETURNS trigger
---   If no call may have taken effect, the next one reads the tables as they are then.
---   Defined in V19.
+--   If no call may have taken effect, the next one reads the tables as they are then. Otherwise only the version that has
+--   kept rows may go on.
+--   Defined in V19, V26.
 
 -- call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz) RETURNS boolean
 --   Whether a process may be making a call right now.
@@ -685,12 +690,20 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   row must not fail its page.
 --   Defined in V3.
 
+-- produce_recall_names(its_topic text, its_source text, query_hash text) RETURNS void
+--   Runs before twinbox_use_names. A topic that has read its source before stays accepted, and a query counts as used by all
+--   topics that have read that source.
+--   Defined in V27.
+
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets where the next run of a source starts. Events that are known already are not published again.
 --   Defined in V4.
 
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
 --   Defined in V5.
+
+-- pubsub_outbox_empty_queue() RETURNS trigger
+--   Defined in V31.
 
 -- pubsub_outbox_enqueue() RETURNS trigger
 --   Defined in V1, V5, V12, V25.
@@ -700,7 +713,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.
---   Defined in V18.
+--   Defined in V18, V27.
 
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair and returns the number of ids. Every function that repairs something ends with it.
@@ -713,6 +726,11 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   The caller's own consumer, and those whose consume or maintain has run for the topic in this database. key_parts is
 --   their twinbox.consume.key, or NULL if that is not certain.
 --   Defined in V20.
+
+-- twinbox_copies(its_consumer text, new_topic text) RETURNS SETOF uuid
+--   The events from BigQuery that a topic has with the same payload as another topic of the consumer, and that the consumer
+--   would take for new ones.
+--   Defined in V27.
 
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
@@ -735,7 +753,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
 --   The operations that are safe for a failure, the usual one first, and how to choose.
---   Defined in V20.
+--   Defined in V20, V26.
 
 -- twinbox_split(ids text) RETURNS SETOF text
 --   The parts of a list. Only NULL has none, so that a lone comma is not taken for no list, which may mean all.

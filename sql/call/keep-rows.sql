@@ -1,9 +1,14 @@
--- Records the rows that a statement of a call has read, and returns them. If an open call has read others, it returns those instead.
--- No row means that this attempt has been overtaken, so what it has read may already be the message's own effect.
+-- Keeps the rows of lookups with their call, before a request or the response depends on them.
+-- Changes nothing if another attempt has kept other rows, or has overtaken this one, which may then have read the message's own effect.
 UPDATE transactional_inbox_call
-SET lookups = jsonb_build_object(CAST(:statement AS text), CAST(:rows AS text)) || coalesce(lookups, '{}')
+SET kept_rows = coalesce(kept_rows, '{}') || (
+  SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', coalesce(CAST(kept_rows -> name -> 'uses' AS int), 0) + 1))
+  FROM jsonb_each(CAST(:lookups AS jsonb)) AS own (name, lookup))
 WHERE consumer = :consumer
   AND idempotency_key = :key
   AND open_calls > 0
   AND :began = ANY (running)
-RETURNING lookups ->> CAST(:statement AS text)
+  AND NOT EXISTS (
+    SELECT
+    FROM jsonb_each(CAST(:lookups AS jsonb)) AS own (name, lookup)
+    WHERE kept_rows -> name -> 'rows' <> lookup -> 'rows')

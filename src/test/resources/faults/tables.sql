@@ -2,6 +2,10 @@
 CREATE TABLE entry (seq bigint GENERATED ALWAYS AS IDENTITY, event int NOT NULL, response text);
 CREATE TABLE balance (customer text PRIMARY KEY, entries int NOT NULL);
 
+-- The call looks this up, and finds another value each time.
+CREATE VIEW price AS SELECT CAST(random() * 1e9 AS bigint) AS cents;
+GRANT SELECT ON price TO twinbox_consume;
+
 -- Events whose handler or commit fails. The sequence runs_N counts the runs of event N, because a rollback does not take that back.
 CREATE TABLE poison (event int PRIMARY KEY, failures int NOT NULL, at_commit boolean NOT NULL);
 

@@ -8,9 +8,9 @@ import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
-import io.twinbox.handler.LookupStep;
 import io.twinbox.handler.TopicEdited;
 import io.twinbox.request.CallException;
+import io.twinbox.request.Lookups;
 import io.twinbox.request.RequestRunner;
 import io.twinbox.request.RequestSequence;
 import java.nio.file.Path;
@@ -34,6 +34,10 @@ public class IdempotentCaller {
 
   /** The variable that holds the response in {@code handle.camel.yaml}. */
   public static final String RESPONSE = "response";
+
+  private static final String PARTLY_DONE =
+      ". An earlier request of this call has succeeded. inbox-replay repeats it with the same key,"
+          + " which is safe, but call-never-made would have it carried out again";
 
   private final RequestRunner route;
   private final OpenCalls openCalls;
@@ -78,7 +82,7 @@ public class IdempotentCaller {
    * @param tables reads the consumer's tables as they are now
    */
   public void call(
-      Event event, CallOutcome outcome, Consumer<Message> request, LookupStep.Tables tables) {
+      Event event, CallOutcome outcome, Consumer<Message> request, Lookups.Database tables) {
     RouteVersion version = routeVersion;
     Known known = event.key() == null || version == null ? null : openCalls.begin(event, version);
     if (known != null) {
@@ -104,8 +108,7 @@ public class IdempotentCaller {
                       : "call.camel.yaml or Twinbox has changed since, so a repeat may have another key",
                   CallOutcome.SETTLE));
     } else {
-      LookupStep.Tables sameRows =
-          (name, query) -> openCalls.keepRows(event.key(), known, name, tables.read(name, query));
+      Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
       request(
           event, new RequestSequence(known.key(), known.maybeBusy(), sameRows), outcome, request);
     }
@@ -134,12 +137,14 @@ public class IdempotentCaller {
       }
       Retry retry = pace.failed(event, began, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);
+      String warning = call.hasSucceeded() ? PARTLY_DONE : "";
       throw e.isFinal()
           ? new RetryException(
               Retry.NEVER,
               "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. Ask the service what became of it, then run call-answer or call-never-made"
-                  .formatted(e.getMessage(), call.key()))
-          : new RetryException(retry, Pace.retryAfter(e), e.getMessage());
+                      .formatted(e.getMessage(), call.key())
+                  + warning)
+          : new RetryException(retry, Pace.retryAfter(e), e.getMessage() + warning);
     }
   }
 }

@@ -4,10 +4,14 @@ import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.request.Lookups;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
@@ -21,6 +25,7 @@ class OpenCalls {
   private final long repeatSeconds;
   private final String begin = SqlResources.read("sql/call/begin.sql");
   private final String keepRows = SqlResources.read("sql/call/keep-rows.sql");
+  private final String releaseRows = SqlResources.read("sql/call/release-rows.sql");
   private final String republished = SqlResources.read("sql/call/republished.sql");
 
   OpenCalls(
@@ -39,6 +44,7 @@ class OpenCalls {
    * @param maybeBusy whether the service may still be processing an earlier attempt
    * @param began identifies this attempt
    * @param waived whether the event is history, for which no call is made
+   * @param keptRows the lookups of earlier attempts as JSON, or null
    */
   record Known(
       String key,
@@ -48,7 +54,8 @@ class OpenCalls {
       boolean routeChanged,
       boolean maybeBusy,
       Timestamp began,
-      boolean waived) {}
+      boolean waived,
+      String keptRows) {}
 
   /** Records that a message's call begins. Returns null if the message has nothing to call. */
   Known begin(Event event, RouteVersion routeVersion) {
@@ -70,23 +77,38 @@ class OpenCalls {
                     row.getBoolean("route_changed"),
                     row.getBoolean("maybe_busy"),
                     row.getTimestamp("began"),
-                    row.getBoolean("waived")))
+                    row.getBoolean("waived"),
+                    row.getString("kept_rows")))
         .optional()
         .orElse(null);
   }
 
-  /**
-   * Returns the rows that an earlier attempt has read with this statement. If there are none,
-   * stores and returns these.
-   */
-  String keepRows(String key, Known attempt, String statement, String rows) {
-    return jdbc.sql(keepRows)
-        .params(Map.of("consumer", consumer, "key", key, "began", attempt.began()))
-        .params(Map.of("statement", statement, "rows", rows))
-        .query(String.class)
-        .optional()
-        .orElseThrow(
-            () -> new RetryException(Retry.SOON, "Another delivery has overtaken this call"));
+  /** Returns the consumer's tables and the call's kept rows, as one attempt uses them. */
+  Lookups.Database database(String key, Known attempt, Lookups.Database tables) {
+    Map<String, Object> call = Map.of("consumer", consumer, "key", key, "began", attempt.began());
+    return new Lookups.Database() {
+      @Override
+      public String query(ConnectionCallback<String> query) {
+        return tables.query(query);
+      }
+
+      @Override
+      public String kept() {
+        return Objects.requireNonNullElse(attempt.keptRows(), "{}");
+      }
+
+      @Override
+      public void keep(String lookups) {
+        if (jdbc.sql(keepRows).params(call).param("lookups", lookups).update() == 0) {
+          throw new RetryException(Retry.SOON, "Another delivery has overtaken this call");
+        }
+      }
+
+      @Override
+      public void release(Set<String> names) {
+        jdbc.sql(releaseRows).params(call).param("names", names.toArray(String[]::new)).update();
+      }
+    };
   }
 
   void republished(String key, String since) {

@@ -62,7 +62,7 @@ class CallBeforeTransaction implements Predicate, Processor {
             delivery.isStored() ? delivery.row.failedAt() : null),
         delivery.call,
         request -> Messages.copy(delivery.message, request),
-        (name, query) -> read(delivery, query));
+        query -> read(delivery, query));
     transactions.acquireUninterruptibly();
     exchange
         .getExchangeExtension()

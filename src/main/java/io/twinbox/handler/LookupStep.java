@@ -1,7 +1,12 @@
 package io.twinbox.handler;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.parameters.SqlParameterBinder;
 import java.sql.Connection;
@@ -9,7 +14,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.apache.camel.Exchange;
@@ -19,6 +28,7 @@ import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.ExchangeHelper;
 import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /**
  * A {@code sql} step of {@code call.camel.yaml}. It reads its rows as JSON, so that they can be
@@ -33,15 +43,24 @@ public final class LookupStep implements Processor {
   public interface Tables {
 
     /**
-     * Runs the query in a transaction that is rolled back, and returns the rows for this call.
+     * Returns the rows for this call, which may be those of an earlier attempt.
      *
-     * @param name the same in each attempt
+     * @param statement the same in each attempt
+     * @param values a hash of the statement's parameters
      */
-    String read(String name, ConnectionCallback<String> query) throws Exception;
+    String read(String statement, String values, ConnectionCallback<String> query) throws Exception;
   }
 
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+          .registerModule(
+              new SimpleModule()
+                  .addSerializer(TemporalAccessor.class, ToStringSerializer.instance)
+                  .addSerializer(TemporalAmount.class, ToStringSerializer.instance));
+
+  private static final TypeReference<List<Map<String, Object>>> ROWS = new TypeReference<>() {};
 
   private final SqlParameterBinder binder = new SqlParameterBinder('#');
   private final ToDefinition step;
@@ -57,11 +76,20 @@ public final class LookupStep implements Processor {
 
   @Override
   public void process(Exchange exchange) throws Exception {
+    String jdbc = binder.prepareQuery(sql, true, exchange);
+    List<Object> values = binder.values(sql, jdbc, exchange, exchange.getMessage().getBody());
+    String hash = Hashing.sha256().hashBytes(JSON.writeValueAsBytes(values)).toString();
     String json =
         exchange
             .getProperty(TABLES, Tables.class)
-            .read(step.getUri(), database -> query(database, exchange));
-    List<?> rows = JSON.readValue(json, List.class);
+            .read(step.getUri(), hash, database -> query(database, jdbc, values));
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Map<String, Object> columns : JSON.readValue(json, ROWS)) {
+      // PostgreSQL names the column of `AS refundCents` in lower case.
+      Map<String, Object> row = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+      row.putAll(columns);
+      rows.add(row);
+    }
     Object result = selectsOne ? only(rows) : rows;
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
@@ -71,14 +99,11 @@ public final class LookupStep implements Processor {
     }
   }
 
-  private String query(Connection database, Exchange exchange) throws SQLException {
-    String jdbc = binder.prepareQuery(sql, true, exchange);
-    Object body = exchange.getMessage().getBody();
+  private String query(Connection database, String jdbc, List<Object> values) throws SQLException {
     try (Statement mode = database.createStatement();
         PreparedStatement select = database.prepareStatement(jdbc)) {
       mode.execute("SET TRANSACTION READ ONLY");
-      binder.populateStatement(
-          select, binder.createPopulateIterator(sql, jdbc, 1, exchange, body), 1);
+      binder.bind(select, sql, values);
       StringJoiner json = new StringJoiner(",", "[", "]");
       try (ResultSet rows = select.executeQuery()) {
         while (rows.next()) {
@@ -98,7 +123,7 @@ public final class LookupStep implements Processor {
   }
 
   /** As in Camel: the row, or its value if it has one column. */
-  private static Object only(List<?> rows) {
+  private static Object only(List<Map<String, Object>> rows) {
     if (rows.size() > 1) {
       throw new IllegalStateException(
           "The statement has found %d rows, and SelectOne takes at most one"
@@ -107,7 +132,7 @@ public final class LookupStep implements Processor {
     if (rows.isEmpty()) {
       return null;
     }
-    Map<?, ?> row = (Map<?, ?>) rows.get(0);
+    Map<String, Object> row = rows.get(0);
     return row.size() == 1 ? row.values().iterator().next() : row;
   }
 }

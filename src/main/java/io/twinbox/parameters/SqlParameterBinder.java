@@ -91,7 +91,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   }
 
   /** Camel passes it from {@link #createPopulateIterator} to {@link #populateStatement}. */
-  private record Arguments(Parsed statement, List<Object> values) {}
+  private record Arguments(String sql, List<Object> values) {}
 
   private Parsed parse(String sql) {
     Parsed known = statements.get(sql);
@@ -125,6 +125,12 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   @Override
   public Iterator<?> createPopulateIterator(
       String sql, String jdbc, int expected, Exchange exchange, Object body) throws SQLException {
+    return List.of(new Arguments(sql, values(sql, jdbc, exchange, body))).iterator();
+  }
+
+  /** Returns the values of a statement's parameters. */
+  public List<Object> values(String sql, String jdbc, Exchange exchange, Object body)
+      throws SQLException {
     Parsed statement = parse(sql);
     int count = statement.parameters.all().size();
     List<Object> values = new ArrayList<>(count);
@@ -143,19 +149,23 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
             "Number of parameters mismatch. Expected: %d, was: %d".formatted(count, values.size()));
       }
     }
-    return List.of(new Arguments(statement, values)).iterator();
+    return values;
   }
 
   @Override
   public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
       throws SQLException {
     Arguments arguments = (Arguments) next.next();
-    List<Object> values = arguments.values();
+    bind(prepared, arguments.sql(), arguments.values());
+  }
+
+  public void bind(PreparedStatement prepared, String sql, List<Object> values)
+      throws SQLException {
     if (values.isEmpty()) {
       return;
     }
     Connection database = prepared.getConnection();
-    Parsed statement = arguments.statement();
+    Parsed statement = parse(sql);
     Known known = statement.known;
     long now = nanoTime.getAsLong();
     boolean isTrusted = known != null && known.isTrusted(now);

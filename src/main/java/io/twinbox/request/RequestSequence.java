@@ -7,7 +7,6 @@ import io.twinbox.handler.HandlerGuard;
 import io.twinbox.handler.LookupStep;
 import io.twinbox.request.WithheldValues.Withheld;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,12 +38,10 @@ public final class RequestSequence {
   /** The requests that may have been carried out. */
   private final Set<List<String>> identities = new HashSet<>();
 
-  /** How often each statement has run. */
-  private final Map<String, Integer> lookups = new HashMap<>();
-
-  private final LookupStep.Tables tables;
+  private final Lookups lookups;
   private Object payload;
   private boolean effective;
+  private boolean hasSucceeded;
   private boolean hasRequested;
   private boolean hasSetBody;
 
@@ -57,8 +54,8 @@ public final class RequestSequence {
   /**
    * @param maybeBusy whether the service may still be processing an earlier request with this key
    */
-  public RequestSequence(String key, boolean maybeBusy, LookupStep.Tables tables) {
-    this.tables = tables;
+  public RequestSequence(String key, boolean maybeBusy, Lookups.Database database) {
+    this.lookups = new Lookups(database);
     this.key = key;
     this.maybeBusy = maybeBusy;
   }
@@ -77,18 +74,23 @@ public final class RequestSequence {
     WithheldValues.begin(exchange, key);
   }
 
-  private String read(String statement, ConnectionCallback<String> query) throws Exception {
+  private String read(String statement, String values, ConnectionCallback<String> query)
+      throws Exception {
     if (fatal != null) {
       throw fatal;
     }
     try {
-      return tables.read(statement + " " + lookups.merge(statement, 1, Integer::sum), query);
+      return lookups.read(statement, values, query);
     } catch (RuntimeException e) {
-      // Without the rows, this attempt would make different requests from the next one.
-      fatal = e;
-      failedLookup = e;
-      throw e;
+      throw lookupFailed(e);
     }
+  }
+
+  /** Without its rows, this attempt would make different requests from the next one. */
+  private RuntimeException lookupFailed(RuntimeException failure) {
+    fatal = failure;
+    failedLookup = failure;
+    return failure;
   }
 
   /** Returns why a statement has failed, or null. */
@@ -124,6 +126,11 @@ public final class RequestSequence {
     return hasRequested;
   }
 
+  /** Whether the service has carried out a request that may change something. */
+  public boolean hasSucceeded() {
+    return hasSucceeded;
+  }
+
   /** If not, the body is still the event's payload. */
   boolean hasResponse() {
     return hasRequested || hasSetBody;
@@ -132,6 +139,15 @@ public final class RequestSequence {
   /** Throws the failure if there is no response. */
   void end(Exchange exchange) {
     Exception failure = fatal == null ? exchange.getException() : fatal;
+    try {
+      if (failure == null) {
+        lookups.keep();
+      } else {
+        lookups.release();
+      }
+    } catch (RuntimeException e) {
+      failure = lookupFailed(e);
+    }
     if (failure != null) {
       String step = exchange.getProperty(HandlerGuard.FAILED_STEP, String.class);
       throw new CallException(
@@ -195,10 +211,23 @@ public final class RequestSequence {
           throw sameKey;
         }
       }
+      if (observed.isLookup()) {
+        lookups.afterGet();
+      } else {
+        keepRows();
+      }
       IdempotencyKeys.encode(request, key);
       // Does nothing unless traces are on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+    }
+
+    private void keepRows() {
+      try {
+        lookups.keep();
+      } catch (RuntimeException e) {
+        throw lookupFailed(e);
+      }
     }
 
     /** Notes what became of the request, and prepares the message for the next steps. */
@@ -214,8 +243,11 @@ public final class RequestSequence {
       }
       Exception rejected = exchange.getException();
       if (observed.mayChangeSomething()
+          && failedLookup == null
           && (rejected == null || !HttpFailure.isWithoutEffect(rejected))) {
         effective = true;
+        hasSucceeded |= failure == null;
+        lookups.confirm();
         identities.add(identity);
       }
       Message message = exchange.getMessage();

@@ -108,7 +108,7 @@ final class HandlerRunner implements AutoCloseable {
     }
   }
 
-  private String read(String name, ConnectionCallback<String> query) {
+  private String read(ConnectionCallback<String> query) {
     return database.undo(() -> database.jdbc.getJdbcOperations().execute(query));
   }
 

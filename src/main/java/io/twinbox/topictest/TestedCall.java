@@ -4,10 +4,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.TopicFile;
-import io.twinbox.handler.LookupStep;
 import io.twinbox.pubsub.Messages;
 import io.twinbox.request.BodyEncoder;
 import io.twinbox.request.HttpSteps;
+import io.twinbox.request.Lookups;
 import io.twinbox.request.ObservedRequest;
 import io.twinbox.request.RequestRunner;
 import io.twinbox.request.RequestSequence;
@@ -113,7 +113,7 @@ final class TestedCall {
       String key,
       String answer,
       List<Request> received,
-      LookupStep.Tables tables) {
+      Lookups.Database tables) {
     response = answer;
     requests = received;
     camel.getPropertiesComponent().setLocalProperties(secrets);

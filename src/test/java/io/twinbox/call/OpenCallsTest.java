@@ -124,19 +124,36 @@ class OpenCallsTest extends TwinboxTest {
   @Test
   void rowsAreKeptUntilAnOperatorSaysThatTheCallWasNeverMade() {
     long id = store("E1", 10, 10, "infinity");
-    for (String rows : new String[] {"first", "changed"}) {
-      Known attempt = begin("E1");
-      assertThat(table.keepRows("E1", attempt, "debt 1", rows)).isEqualTo("first");
-      end("E1", attempt, false);
-    }
+    Known first = begin("E1");
+    Known concurrent = begin("E1");
+    keep(first, "first");
+    assertThatThrownBy(() -> keep(concurrent, "changed")).hasMessageContaining("overtaken");
+    end("E1", first, false);
+    end("E1", concurrent, true);
+    Known repeat = begin("E1");
+    assertThat(repeat.keptRows()).contains("first");
+    end("E1", repeat, false);
+
     operate("call-never-made", Map.of("ids", "" + id, "reason", "INC-3"));
     Known attempt = begin("E1");
-    assertThat(table.keepRows("E1", attempt, "debt 1", "changed")).isEqualTo("changed");
+    assertThat(attempt.keptRows()).isNull();
+    keep(attempt, "changed");
 
     // Another delivery applies the message.
     jdbc.execute("DELETE FROM transactional_inbox_call");
-    assertThatThrownBy(() -> table.keepRows("E1", attempt, "debt 2", "its own effect"))
-        .hasMessageContaining("overtaken");
+    assertThatThrownBy(() -> keep(attempt, "changed")).hasMessageContaining("overtaken");
+  }
+
+  private void keep(Known attempt, String rows) {
+    table.database("E1", attempt, null).keep("{\"debt 1\": {\"rows\": \"%s\"}}".formatted(rows));
+  }
+
+  @Test
+  void thePreviousVersionCannotGoOnWithRowsOfItsOwn() {
+    keep(begin("E1"), "first");
+
+    assertThatThrownBy(() -> jdbc.update("UPDATE transactional_inbox_call SET lookups = '{}'"))
+        .hasMessageContaining("Another version of Twinbox has begun this call");
   }
 
   @Test

@@ -73,6 +73,7 @@ final class Checker {
         assertThat(applied.get(event)).as("entries of %s", event).hasSize(1).isEqualTo(charges);
       }
     }
+    assertThat(provider.changedRequests()).as("keys that were sent with other values").isEmpty();
     checkOrder("entries", entries.stream());
     checkOrder("charges", provider.charges().stream());
     assertThat(jdbc.queryForObject("SELECT sum(entries) FROM balance", Integer.class))

@@ -38,6 +38,8 @@ final class Provider implements AutoCloseable {
   private final List<Rule> rules = new ArrayList<>();
   private final Map<String, Answer> responses = new HashMap<>();
   private final Map<String, Instant> busyUntil = new HashMap<>();
+  private final Map<String, String> bodies = new HashMap<>();
+  private final List<String> changedRequests = new ArrayList<>();
   private final List<Charge> charges = new ArrayList<>();
   private final Map<Event, Integer> requests = new HashMap<>();
   private final Map<Event, Integer> refusals = new HashMap<>();
@@ -60,7 +62,19 @@ final class Provider implements AutoCloseable {
     rules.remove(rule);
   }
 
+  /** Notes requests that differ from an earlier one with their key which may have taken effect. */
   private synchronized Answer answer(Request request) {
+    if (!bodies.getOrDefault(request.key(), request.body()).equals(request.body())) {
+      changedRequests.add(request.key());
+    }
+    Answer answer = respond(request);
+    if (answer.status() != 402 && answer.status() != 429) {
+      bodies.putIfAbsent(request.key(), request.body());
+    }
+    return answer;
+  }
+
+  private Answer respond(Request request) {
     String key = request.key();
     Event event = events.apply(Integer.parseInt(key.split("/")[0]));
     requests.merge(event, 1, Integer::sum);
@@ -108,6 +122,10 @@ final class Provider implements AutoCloseable {
 
   synchronized List<Charge> charges() {
     return List.copyOf(charges);
+  }
+
+  synchronized List<String> changedRequests() {
+    return List.copyOf(changedRequests);
   }
 
   synchronized int requests(Event event) {
