@@ -19,6 +19,7 @@ BEGIN
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
+             WHEN p.proname = 'produce_recall_names' THEN 'twinbox_produce'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
              -- The first version had a role for people who repair.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
@@ -30,7 +31,7 @@ BEGIN
         'outbox_replay', 'outbox_discard', 'outbox_republish', 'inbox_replay', 'inbox_discard', 'inbox_assign_key',
         'produce_set_watermark', 'produce_clear_rejects', 'twinbox_audit_add', 'call_repeat', 'call_answer',
         'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
-        'twinbox_use_names', 'twinbox_accept_name',
+        'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find')
   LOOP

@@ -1,6 +1,7 @@
 package io.twinbox.local;
 
 import com.google.pubsub.v1.Subscription;
+import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
@@ -70,6 +71,8 @@ public final class Backends implements AutoCloseable {
         .table("twinbox_schema_history")
         .load()
         .migrate();
+    new JdbcTemplate(postgres.dataSource())
+        .execute(SqlResources.read("io/twinbox/local/share-queries.sql"));
     Set<Path> done = new HashSet<>();
     for (Path file : dirs.stream().flatMap(dir -> Folders.tables(dir).stream()).toList()) {
       if (done.add(Folders.absolute(file))) {

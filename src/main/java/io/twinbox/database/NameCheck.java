@@ -1,10 +1,17 @@
 package io.twinbox.database;
 
+import com.google.common.hash.Hashing;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.KeyProperties;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.SqlText;
+import io.twinbox.files.TopicFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.core.env.Environment;
@@ -16,13 +23,22 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet({"consume", "produce"})
 class NameCheck {
 
+  private static final String QUERY = "query.sql";
+
   private record Name(String setting, String usedBy, String value) {}
 
   NameCheck(JdbcClient jdbc, TwinboxProperties properties, Environment settings) {
     String topic = settings.getProperty("topic.name");
     List<Name> names = new ArrayList<>();
     if (properties.routes().contains("produce")) {
-      names.add(new Name("twinbox.source", topic, settings.getProperty("twinbox.source")));
+      String source = settings.getProperty("twinbox.source");
+      String query = hash(TopicSettings.folder(settings).resolve(QUERY));
+      jdbc.sql("SELECT produce_recall_names(?, ?, ?)")
+          .params(topic, source, query)
+          .query()
+          .listOfRows();
+      names.add(new Name("twinbox.source", topic, source));
+      names.add(new Name(QUERY, query, query.isEmpty() ? "" : topic));
     }
     if (properties.routes().contains("consume")) {
       String consumer = settings.getProperty("twinbox.consumer");
@@ -50,11 +66,38 @@ class NameCheck {
     }
   }
 
+  /** Comments and layout do not count. Returns an empty string if there is no query. */
+  private static String hash(Path query) {
+    if (!Files.exists(query)) {
+      return "";
+    }
+    String text = new SqlText(TopicFile.read(query), SqlText.Dialect.BIGQUERY).uncommented();
+    return Hashing.sha256()
+        .hashString(text.replaceAll("[\\s;]", ""), StandardCharsets.UTF_8)
+        .toString()
+        .substring(0, 16);
+  }
+
   private static Finding finding(Name name, String known) {
+    String change =
+        name.setting.equals(QUERY)
+            ? "topic.name is %s, but %s has used this query or twinbox.source so far"
+                .formatted(name.value, known)
+            : "%s is %s, but %s has used %s so far"
+                .formatted(name.setting, name.value, name.usedBy, known);
+    String condition =
+        switch (name.setting) {
+          case QUERY ->
+              "To keep the new name, first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read. Only a second topic with consumers of its own may skip that";
+          case "twinbox.source" ->
+              "If the new source has the same rows, first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read";
+          case "topic.name" ->
+              "If produce has already run under the new name, first erase the copies that it has published, whichever name you keep";
+          default -> "Keep the new value only if no old event can arrive again";
+        };
     return new Finding(
-        "%s is %s, but %s has used %s so far. Known events would look new, and take effect again"
-            .formatted(name.setting, name.value, name.usedBy, known),
-        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. If the change is meant, read docs/add-a-topic.md#change-a-name, and run `accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes`."
-            .formatted(name.setting, name.usedBy, name.value));
+        change + ". Known events would look new, and take effect again",
+        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then `accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes` allows the new value."
+            .formatted(condition, name.setting, name.usedBy, name.value));
   }
 }
