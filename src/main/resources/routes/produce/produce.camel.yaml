@@ -44,7 +44,7 @@
                               synchronous: true
                               expression:
                                 simple:
-                                  expression: "${variable.pages.nextInParts}"
+                                  expression: "${variable.pages.nextInParts(${variable.run[may_split_pages]})}"
                               steps:
                                 - to:
                                     id: produce-queue-events

@@ -42,11 +42,12 @@ public final class Pages implements Iterator<Map<String, Object>> {
    * Returns the next page in parts that can be queued side by side. A page with ordering keys stays
    * whole. Rows with the same event key stay together, so that the first of them is the one sent.
    */
-  public List<Map<String, Object>> nextInParts() {
+  public List<Map<String, Object>> nextInParts(boolean maySplit) {
     List<Object[]> rows = nextRows();
     int eventKey = names.indexOf("event_key");
     int orderingKey = names.indexOf("ordering_key");
-    if (rows.size() < MIN_ROWS_TO_SPLIT
+    if (!maySplit
+        || rows.size() < MIN_ROWS_TO_SPLIT
         || (orderingKey >= 0 && rows.stream().anyMatch(row -> row[orderingKey] != null))) {
       return List.of(arrays(rows));
     }

@@ -1,0 +1,115 @@
+package io.twinbox.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Each run of produce has an instance and settings of its own, as with a CronJob. */
+class SeparateRunsTest extends TwinboxTest {
+
+  private static final String QUERY = ProduceFixture.QUERY.formatted("orders");
+  private static final String REFUSAL = "orders has used this query or twinbox.source so far";
+
+  private final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
+
+  @BeforeEach
+  void createTable() throws IOException {
+    bigQuery.createTable("shop", "orders", ProduceFixture.SCHEMA);
+    topicFile("query.sql", QUERY);
+  }
+
+  @AfterEach
+  void stopBigQuery() {
+    bigQuery.close();
+  }
+
+  @Test
+  void aRenamedTopicPublishesNothingUntilItsNameIsAccepted() throws IOException {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    addRows(5, 7, "2026-03-01T11:00:00Z");
+
+    topicFile("query.sql", "-- Renamed\n" + QUERY.replace("\n", "\r\n  "));
+    assertThatThrownBy(() -> produce("topic.name=sales", "twinbox.source=sales"))
+        .hasStackTraceContaining(REFUSAL);
+    topicFile("query.sql", QUERY + " AND true");
+    assertThatThrownBy(() -> produce("topic.name=sales")).hasStackTraceContaining(REFUSAL);
+    assertThat(count("pubsub_outbox")).isEqualTo(5);
+
+    jdbc.execute(
+        "SELECT twinbox_accept_name(setting, used_by, 'sales', 'test') FROM twinbox_name WHERE setting = 'query.sql'");
+    produce("topic.name=sales", "twinbox.produce.from=2026-03-01T10:00:01Z");
+    assertThat(count("pubsub_outbox")).isEqualTo(7);
+  }
+
+  @Test
+  void topicsThatAnEarlierVersionHasRunKeepTheirQueryAndSource() {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    jdbc.execute(
+        "INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('audit', 'orders-source', '2026-01-01')");
+
+    produce("topic.name=audit");
+
+    assertThat(count("pubsub_outbox WHERE topic_name = 'audit'")).isEqualTo(5);
+  }
+
+  @Test
+  void aConsumerGetsNoNewTopicNameWhileThatHasCopiesOfItsEvents() throws IOException {
+    jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders')");
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    addRows(5, 7, "2026-03-01T11:00:00Z");
+    topicFile("query.sql", QUERY + " AND true");
+    produce("topic.name=sales", "twinbox.source=sales");
+    String accept = "SELECT twinbox_accept_name('topic.name', 'ledger', 'sales', 'test')";
+
+    assertThatThrownBy(() -> jdbc.execute(accept)).hasMessageContaining("queued 5 events again");
+
+    jdbc.execute(
+        "SELECT twinbox_erase('sales', 'ledger', ARRAY(SELECT CAST(twinbox_copies('ledger', 'sales') AS text)), 'copies')");
+    assertThat(jdbc.queryForObject(accept, Long.class)).isOne();
+    assertThat(count("pubsub_outbox_queue WHERE topic_name = 'sales'")).isEqualTo(2);
+  }
+
+  @Test
+  void produceWorksWithASerializablePool() {
+    addRows(0, 1_000, "2026-03-01T10:00:00Z");
+    // Parts of a page that run side by side now overlap.
+    jdbc.execute(
+        """
+        CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN NULL; END';
+        CREATE TRIGGER slow AFTER INSERT ON pubsub_outbox EXECUTE FUNCTION slow()
+        """);
+
+    produce("spring.datasource.hikari.transaction-isolation=TRANSACTION_SERIALIZABLE");
+
+    assertThat(count("pubsub_outbox_queue")).isEqualTo(1_000);
+  }
+
+  private void addRows(int from, int until, String time) {
+    String row = "{\"event_key\": \"%1$d\", \"payload\": \"%1$d\", \"updated_at\": \"%2$s\"}";
+    bigQuery.append(
+        "shop",
+        "orders",
+        IntStream.range(from, until).mapToObj(i -> row.formatted(i, time)).toList());
+  }
+
+  private void produce(String... settings) {
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.add("bigquery.emulator.host=" + bigQuery.url());
+    ConfigurableApplicationContext run = start("produce", all.toArray(String[]::new));
+    assertThat(SpringApplication.exit(run)).isZero();
+  }
+}
