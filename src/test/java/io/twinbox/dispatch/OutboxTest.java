@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.StatementCallback;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -179,5 +180,23 @@ class OutboxTest extends OutboxTestBase {
               statement.execute(sql);
               return statement.getWarnings().getMessage();
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "TRUNCATE pubsub_outbox CASCADE",
+        "TRUNCATE pubsub_outbox RESTART IDENTITY CASCADE",
+        "TRUNCATE pubsub_outbox, pubsub_outbox_queue",
+        "SET session_replication_role = replica; TRUNCATE pubsub_outbox CASCADE"
+      })
+  void aTruncatedOutboxLeavesNothingInTheQueue(String truncate) {
+    put("gone");
+
+    jdbc.execute(truncate);
+    put("later");
+
+    assertThat(count("pubsub_outbox_queue")).isOne();
+    assertThat(count("pubsub_outbox_queue JOIN pubsub_outbox USING (seq)")).isOne();
   }
 }
