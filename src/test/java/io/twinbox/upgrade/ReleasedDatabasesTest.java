@@ -80,7 +80,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "24832b8, SELECT id FROM inbox_dead(), 2",
     "aaee968, SELECT id FROM inbox_dead, 2",
     "0571087, SELECT id FROM inbox_dead, 1",
-    "f522c4a, SELECT id FROM inbox_dead, 2"
+    "f522c4a, SELECT id FROM inbox_dead, 2",
+    "55a1fdc, SELECT id FROM inbox_dead, 3"
   })
   void nothingIsLostPublishedAgainOrAppliedAgain(String version, String deadLetters, int behindDead)
       throws Exception {
@@ -240,6 +241,37 @@ class ReleasedDatabasesTest extends TwinboxTest {
           .containsExactlyInAnyOrder("silent-unknown", "held-back");
     }
     assertThat(count("inbox_dead WHERE consumer = 'billing'")).isOne();
+  }
+
+  @Test
+  void aStoredHistoryStillTakesEffectWithoutCalls() throws Exception {
+    restore("55a1fdc");
+    createTopicAndSubscription(true);
+    topicFile(
+        "call.camel.yaml", "- from: {uri: 'direct:call', steps: [to: '{{provider.url}}/charges']}");
+    jdbc.execute("CREATE TABLE effect (what text)");
+    try (LocalProvider provider = new LocalProvider(0)) {
+      start(
+          "consume",
+          "topic.name=fees",
+          "twinbox.consumer=fees-audit",
+          "twinbox.consume.key=payload.event_id",
+          "provider.url=" + provider.url());
+
+      eventually().until(() -> count("effect") == 6);
+      assertThat(provider.requests()).isEmpty();
+    }
+  }
+
+  @Test
+  void theUpgradeClearsTheQueueOfATruncatedOutbox() throws Exception {
+    restore("55a1fdc");
+    jdbc.execute("TRUNCATE pubsub_outbox CASCADE");
+    assertThat(count("pubsub_outbox_queue")).isPositive();
+
+    migrate();
+
+    assertThat(count("pubsub_outbox_queue")).isZero();
   }
 
   /** Every event, with a state that does not depend on the time. */

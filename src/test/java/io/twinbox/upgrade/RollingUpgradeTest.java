@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.FileSystemUtils;
 
@@ -116,7 +117,7 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0571087", "f522c4a"})
+  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc"})
   void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
       throws Exception {
     Path jar = jar(version);
@@ -173,6 +174,56 @@ class RollingUpgradeTest extends TwinboxTest {
           .as("charged in that order")
           .isSorted();
     }
+  }
+
+  @Test
+  void neitherVersionRepeatsTheOthersOpenCallWithOtherValues() throws Exception {
+    Path jar = jar("55a1fdc");
+    useEmptyDatabase("rolling_lookups");
+    jdbc.execute("CREATE TABLE effect (what text); CREATE TABLE debt AS SELECT 500 AS total");
+    createTopicAndSubscription();
+    try (LocalProvider provider = new LocalProvider(0)) {
+      topicFile(
+          "call.camel.yaml",
+          """
+          - from:
+              uri: direct:call
+              steps:
+                - to: sql:SELECT total AS totalCents, 'EUR' AS currency FROM debt?outputType=SelectOne
+                - setBody: {simple: '${map(total, ${body[totalCents]})}'}
+                - to: %s/charges
+          """
+              .formatted(provider.url()));
+      provider.answerWith(request -> new Answer(503, ""));
+      Map<String, String> oneAttempt = Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "1");
+
+      Process released = released(jar, oneAttempt);
+      leaveCallOpen("old", provider);
+      stop(released);
+      jdbc.execute("UPDATE debt SET total = 7");
+      ConfigurableApplicationContext current = start("consume");
+      eventually().until(() -> count("inbox_dead") == 1);
+      leaveCallOpen("new", provider);
+      stop(current);
+      jdbc.execute("UPDATE debt SET total = 9");
+      released = released(jar, oneAttempt);
+      eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%call-answer%'") == 2);
+      stop(released);
+
+      // The version that began a call can still finish it.
+      provider.answerWith(request -> null);
+      start("consume");
+      jdbc.execute("SELECT inbox_replay(array_agg(id), 'upgraded again') FROM inbox_dead");
+      eventually().until(() -> count("effect") == 1);
+      assertThat(provider.requests().stream().map(r -> r.key() + " " + r.body()).distinct())
+          .containsExactly("old {\"total\":null}", "new {\"total\":7}");
+    }
+  }
+
+  private void leaveCallOpen(String key, LocalProvider provider) {
+    publish("{}", Map.of("outbox_id", key));
+    eventually().until(() -> provider.requests().stream().anyMatch(r -> r.key().equals(key)));
+    eventually().until(() -> count("inbox_message WHERE key = '%s'".formatted(key)) == 1);
   }
 
   /** Keeps 200 invoices under way. An invoice's total is its customer's number. */
