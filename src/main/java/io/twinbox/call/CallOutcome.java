@@ -7,7 +7,8 @@ import java.sql.Timestamp;
 /** The outcome of a message's call in one attempt. It is stored if the attempt fails. */
 public final class CallOutcome {
 
-  static final String SETTLE = "Look at the service, then run call-answer or call-never-made";
+  static final String SETTLE =
+      "Look at the service, then run call-answer or call-never-made. The latter is only safe if the service has carried out no request of the call";
 
   /** Identifies the attempt in the table of calls. Null if it had nothing to call. */
   public Timestamp began;
