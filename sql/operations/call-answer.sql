@@ -3,7 +3,7 @@
 -- @answer  The response, as handle.camel.yaml expects it in ${variable.response}
 -- @reason  Why, for example an incident number; kept in the audit trail
 WITH given AS (
-  SELECT * FROM inbox_find(:topic, :source, :consumer, :id)
+  SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :id)
 )
 -- A response belongs to one call. The subquery fails if there are several.
 SELECT call_answer(min(id), :answer, :reason) AS requested, ARRAY(SELECT name FROM given) AS asked

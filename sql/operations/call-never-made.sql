@@ -2,7 +2,7 @@
 -- @ids     Event ids, message keys or ids of stored messages, separated by commas
 -- @reason  How you know that the calls never took effect; kept in the audit trail
 WITH given AS (
-  SELECT * FROM inbox_find(:topic, :source, :consumer, :ids)
+  SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)
 )
 SELECT call_repeat(array_agg(id), true, :reason) AS requested, ARRAY(SELECT name FROM given) AS asked
 FROM inbox_message

@@ -3,7 +3,7 @@
 -- @ids=         Only these, dead or not: event ids, message keys, ids of stored messages or groups of failures, separated by commas
 -- @reason       Why, for example an incident number; kept in the audit trail
 WITH given AS (
-  SELECT * FROM inbox_find(:topic, :source, :consumer, :ids)
+  SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)
 )
 SELECT call_repeat(array_agg(id), false, :reason) AS requested,
        CASE WHEN EXISTS (TABLE given) THEN ARRAY(SELECT name FROM given) ELSE array_agg(CAST(id AS text)) END AS asked

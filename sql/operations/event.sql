@@ -25,18 +25,18 @@ SELECT wanted.id,
            WHEN l.state = 'retrying' THEN 'failed, will be tried again'
            WHEN l.key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
            WHEN l.call_state = 'not carried out' THEN 'dead letter whose call was refused. Run call-repeat, inbox-replay or inbox-discard'
-           WHEN l.call_state = 'unknown' THEN 'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made'
+           WHEN l.call_state = 'unknown' THEN
+             'dead letter whose call may have taken effect. Run inbox-replay first, which uses the same keys and is safe. If it fails again: Look at the service, then run call-answer or call-never-made'
            WHEN l.call_state = 'carried out' THEN
              'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'
            ELSE 'dead letter. Run inbox-replay or inbox-discard'
          END
          WHEN :consumer = '' THEN 'unknown, because TWINBOX_CONSUMER is not set'
-         WHEN wanted.id ~ '^[0-9]{1,18}$' THEN 'not stored. It has been applied, or the id is wrong'
+         WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
          WHEN s.id IS NULL THEN 'nothing is known of this id'
-         WHEN own.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Ask for its key (twinbox.consume.key)'
+         WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Ask for its key (twinbox.consume.key)'
          ELSE 'not received yet'
-       END || CASE WHEN l.consumer <> :consumer THEN '. To repair it, set TWINBOX_CONSUMER=' || l.consumer ELSE '' END
-           || CASE WHEN wanted.id ~ '^[0-9]{1,12}$' AND wanted.id <> CAST(l.id AS text) THEN '. Repairs know it as ' || l.id ELSE '' END AS inbox,
+       END || CASE WHEN l.consumer <> :consumer THEN '. To repair it, set TWINBOX_CONSUMER=' || l.consumer ELSE '' END AS inbox,
        s.topic_name AS topic, s.state, s.created_at, s.done_at, s.last_error,
        CASE WHEN l.discarded_at IS NULL THEN i.created_at END AS applied_at, l.discarded_at,
        l.id AS dead_letter,
@@ -47,28 +47,19 @@ SELECT wanted.id,
           AND earlier.ordering_key = l.ordering_key
           AND earlier.id < l.id
           AND earlier.discarded_at IS NULL) AS waits_for
-FROM (SELECT CASE WHEN id ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(id) ELSE id END AS id,
-             CASE WHEN id !~ '^[0-9]{1,12}$' THEN outbox_id_of(:topic, :source, id) END AS outbox_id
-      FROM twinbox_split(:ids) AS id
-      OFFSET 0) AS wanted
--- The inbox does not know an event by its event_key or, with another twinbox.consume.key, by its id.
-LEFT JOIN LATERAL (
-  SELECT inbox_message_key(:key_parts, payload, CAST(coalesce(attributes, '{}') || jsonb_build_object('outbox_id', id) AS json), message_id) AS key
-  FROM (SELECT wanted.outbox_id) AS event (id)
-  LEFT JOIN pubsub_outbox USING (id)
-  LEFT JOIN pubsub_outbox_done USING (id)
-  OFFSET 0) AS own ON true
-LEFT JOIN transactional_inbox_dead_letter AS stored
-  ON stored.id = CASE WHEN wanted.id ~ '^[0-9]{1,18}$' THEN CAST(wanted.id AS bigint) END
-  OR stored.consumer = :consumer AND stored.dead_letter_key = 'key:' || coalesce(own.key, wanted.id)
-LEFT JOIN inbox_message AS l ON l.id = stored.id
-CROSS JOIN LATERAL (SELECT coalesce(l.consumer, :consumer), coalesce(l.key, own.key, wanted.id)) AS message (consumer, key)
-LEFT JOIN transactional_inbox AS i ON i.consumer = message.consumer AND i.idempotency_key = message.key
+FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,
+             CAST(min(CAST(event AS text)) AS uuid) AS event, min(key) AS key, min(stored) AS stored, bool_and(kind = 'stored') AS is_stored_id
+      FROM twinbox_resolve(:topic, :source, :consumer, :key_parts, ARRAY(SELECT twinbox_split(:ids)))
+      GROUP BY given
+      ORDER BY array_position(ARRAY(SELECT twinbox_split(:ids)), given)) AS wanted
 -- OFFSET has PostgreSQL look up one event at a time.
+LEFT JOIN LATERAL (SELECT * FROM inbox_message WHERE id = wanted.stored OFFSET 0) AS l ON true
+CROSS JOIN LATERAL (SELECT coalesce(l.consumer, :consumer), coalesce(l.key, wanted.key)) AS message (consumer, key)
+LEFT JOIN LATERAL (SELECT * FROM transactional_inbox WHERE consumer = message.consumer AND idempotency_key = message.key OFFSET 0) AS i ON true
 LEFT JOIN LATERAL (
   SELECT *
   FROM pubsub_outbox_status
-  WHERE id = coalesce(wanted.outbox_id, twinbox_uuid(message.key))
+  WHERE id = coalesce(wanted.event, twinbox_uuid(message.key))
   OFFSET 0) AS s ON true
 LEFT JOIN LATERAL (
   SELECT o.id

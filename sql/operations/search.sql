@@ -1,20 +1,25 @@
 -- Finds events by id, key or ordering key, and says for each consumer of the topic what has become of them, oldest first.
--- @for        An event's id or event_key, a message's key, the id of a stored message, or an ordering key
+-- @for        An event's id or event_key, a message's key, the id of a stored message, or an ordering key. The prefixes stored:, event: and key: narrow it
 -- @limit=100  At most this many lines, the newest
 WITH consumer AS (
   SELECT * FROM twinbox_consumers(:topic, :consumer, :key_parts)
 ),
+named AS (
+  SELECT r.*
+  FROM (SELECT * FROM consumer UNION SELECT :consumer, :key_parts) AS c,
+       twinbox_readings(:topic, :source, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'), ARRAY[CAST(:for AS text)]) AS r
+),
 stored AS (
-  SELECT coalesce(inbox_event_id(attributes), twinbox_uuid(idempotency_key)) AS event, consumer, idempotency_key AS key, id
-  FROM transactional_inbox_dead_letter
+  SELECT coalesce(inbox_event_id(attributes), (SELECT event FROM named WHERE stored = l.id ORDER BY event LIMIT 1), twinbox_uuid(idempotency_key)) AS event,
+         consumer, idempotency_key AS key, id
+  FROM transactional_inbox_dead_letter AS l
   JOIN consumer USING (consumer)
-  WHERE id = CASE WHEN :for ~ '^[0-9]{1,12}$' THEN CAST(CAST(:for AS text) AS bigint) END
-     OR dead_letter_key = 'key:' || :for
+  WHERE id = ANY (ARRAY(SELECT stored FROM named))
      OR ordering_key = :for AND discarded_at IS NULL
 ),
 event AS (
   SELECT id, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json) AS attributes, done.message_id
-  FROM (SELECT outbox_id_of(:topic, :source, :for) UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for UNION SELECT event FROM stored) AS found (id)
+  FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for UNION SELECT event FROM stored) AS found (id)
   LEFT JOIN pubsub_outbox AS o USING (id)
   LEFT JOIN pubsub_outbox_done AS done USING (id)
   WHERE :topic IN (o.topic_name, done.topic_name)
@@ -25,7 +30,10 @@ message AS (
         FROM event LEFT JOIN consumer ON true
         UNION ALL TABLE stored
         UNION ALL
-        SELECT twinbox_uuid(:for), consumer, idempotency_key, NULL FROM transactional_inbox JOIN consumer USING (consumer) WHERE idempotency_key = :for) AS found
+        SELECT coalesce(event, (SELECT event FROM named WHERE consumer = n.consumer AND key = n.key ORDER BY event LIMIT 1), twinbox_uuid(key)), consumer, key, NULL
+        FROM named AS n
+        JOIN consumer USING (consumer)
+        WHERE EXISTS (SELECT FROM transactional_inbox WHERE consumer = n.consumer AND idempotency_key = n.key OFFSET 0)) AS found
   GROUP BY event, consumer, key, CASE WHEN key IS NULL THEN id END
 ),
 newest AS (

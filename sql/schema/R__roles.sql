@@ -33,7 +33,8 @@ BEGIN
         'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
-        'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find')
+        'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
+        'twinbox_readings', 'twinbox_resolve', 'inbox_spell')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.

@@ -1,4 +1,7 @@
--- Reads a message that could not be applied by its id or its key, or an event of the outbox by its id. All but payload and reason is JSON.
+-- Reads a message that could not be applied by its id or its key, or an event of the outbox. All but payload and reason is JSON.
+WITH named AS (
+  SELECT * FROM twinbox_resolve(:topic, :source, coalesce(:consumer, ''), :key_parts, ARRAY[CAST(:id AS text)])
+)
 (SELECT payload,
         -- Without those that only Twinbox and Google may set. A key that an operator has assigned stands in for its attribute.
         (SELECT CAST(jsonb_object_agg(key, value) AS text)
@@ -12,11 +15,13 @@
         reason
  FROM transactional_inbox_dead_letter
  LEFT JOIN transactional_inbox_call USING (consumer, idempotency_key)
- WHERE :id IN (CAST(id AS text), idempotency_key)
- ORDER BY consumer <> :consumer, CAST(id AS text) <> :id)
+ WHERE id IN (SELECT stored FROM named)
+    -- That of another consumer will do.
+    OR idempotency_key IN (SELECT key FROM named WHERE NOT is_known OR key = CAST(event AS text))
+ ORDER BY id NOT IN (SELECT stored FROM named WHERE stored IS NOT NULL), id)
 UNION ALL
 SELECT payload, CAST(nullif(attributes, '{}') AS text), CAST(to_json(ordering_key) AS text), CAST(to_json(message_id) AS text), NULL, NULL
 FROM pubsub_outbox
 LEFT JOIN pubsub_outbox_done USING (id)
-WHERE id = CASE WHEN :id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN CAST(:id AS uuid) END
+WHERE id = ANY (ARRAY(SELECT event FROM named))
 LIMIT 1

@@ -9,7 +9,7 @@ public final class Argument {
   /** What separates ids in a list that was pasted from psql, SQL or a spreadsheet. */
   private static final Pattern SEPARATOR = Pattern.compile("[\\s\\p{Z},;'\"“”‘’(){}]+");
 
-  private static final Pattern ID = Pattern.compile("[\\da-fA-F-]+");
+  private static final Pattern ID = Pattern.compile("(stored:|event:|key:)?[\\da-fA-F-]+");
 
   private Argument() {}
 

@@ -4,7 +4,6 @@ import io.twinbox.database.SqlResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
@@ -62,16 +61,30 @@ final class RepairNotes {
     if (first.isEmpty()) {
       return List.of();
     }
-    String ids = first.stream().map(row -> (String) row.get("id")).collect(Collectors.joining(","));
+    List<String> ids = first.stream().map(row -> (String) row.get("id")).toList();
     long more = (Long) first.get(0).get("count") - first.size();
-    List<String> lines =
-        jdbc.query(
-            SqlResources.read("sql/operations/event.sql"),
-            parameters.addValue("ids", ids),
-            (row, number) -> "Skipped %s: %s.".formatted(row.getString("id"), row.getString(part)));
+    List<String> lines = new ArrayList<>();
+    for (String id : part.equals("inbox") ? spelled(jdbc, parameters, ids) : ids) {
+      // The outbox has no stored messages and no message keys, so the id can only be an event's.
+      String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
+      lines.addAll(
+          jdbc.query(
+              SqlResources.read("sql/operations/event.sql"),
+              parameters.addValue("ids", asked),
+              (row, number) -> "Skipped %s: %s.".formatted(id, row.getString(part))));
+    }
     if (more > 0) {
       lines.add("Skipped %d more.".formatted(more));
     }
     return lines;
+  }
+
+  /** Adds a prefix to those ids of stored messages that are ambiguous without it. */
+  private static List<String> spelled(
+      NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, List<String> ids) {
+    return jdbc.queryForList(
+        "SELECT unnest(inbox_spell(:topic, :source, :consumer, :key_parts, :names))",
+        parameters.addValue("names", ids.toArray(String[]::new)),
+        String.class);
   }
 }
