@@ -1,10 +1,12 @@
 // What has become of an event, or of those of an ordering key.
 import { Console, run, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
-import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, utc } from './parts.js';
+import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, storedId, utc } from './parts.js';
 import { RepairButtons } from './repair.js';
 
 /** @import {Answer, Row} from './api.js' */
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** @param {Row} row */
 const inOutbox = (row) => row.state.endsWith('in the outbox');
@@ -38,12 +40,14 @@ function Event({ rows }) {
   const { processes } = React.useContext(Console);
   const [{ event, ordering_key: orderingKey }] = rows;
   const [look, setLook] = React.useState(/** @type {Answer | undefined} */ (undefined));
-  const id = rows[0].emitted_at ? event : rows.find((row) => row.stored_id)?.stored_id;
+  const stored = rows.find((row) => row.stored_id)?.stored_id;
+  const id = rows[0].emitted_at ? event : stored && storedId(stored);
+  const audited = UUID.test(event) ? event : id || `key:${event}`;
   const shown = look?.result?.rows[0];
   const payloadButton = processes[0].showPayloads && id && h(ui.Button, {
-    variant: 'link', isInline: true, onClick: async () => setLook(look ? undefined : await run(processes, 'payload', { id: String(id) })),
+    variant: 'link', isInline: true, onClick: async () => setLook(look ? undefined : await run(processes, 'payload', { id })),
   }, look ? 'Hide payload' : 'Show payload (audited)');
-  const actions = h('div', { className: 'twinbox-row' }, link('audit', { ids: event }, 'Its audit trail'), payloadButton);
+  const actions = h('div', { className: 'twinbox-row' }, link('audit', { ids: audited }, 'Its audit trail'), payloadButton);
   return h(ui.Card, { isCompact: true },
     h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
       h(ui.CardTitle, { component: 'h2' }, h('code', null, event)),
@@ -67,7 +71,7 @@ function Progress({ row }) {
       variant: variant ?? 'pending', description: time && utc(time), 'aria-label': `${title}: ${variant ?? 'not yet'}`,
     }, title);
   const times = row.attempts === 1 ? 'once' : `${row.attempts} times`;
-  const stored = row.stored_id && String(row.stored_id);
+  const stored = row.stored_id && storedId(row.stored_id);
   return h('section', { className: 'twinbox-progress' },
     h('div', null, h('h3', null, inOutbox(row) || !row.consumer ? 'All consumers' : row.consumer), stateLabel(row.state)),
     h('div', { className: 'twinbox-stack' },

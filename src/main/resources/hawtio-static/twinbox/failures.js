@@ -1,7 +1,7 @@
 // Failures grouped by error, and the messages of one group.
 import { Console, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
-import { ago, empty, errorText, eventLink, leftOut, link, loaded, number, plural, rowsTable, stateLabel, utc } from './parts.js';
+import { ago, empty, errorText, eventLink, leftOut, link, loaded, number, plural, rowsTable, stateLabel, storedId, utc } from './parts.js';
 import { RepairButtons } from './repair.js';
 
 /** @import {Answer, Row} from './api.js' */
@@ -55,6 +55,7 @@ function Group({ id, failures }) {
       const lookUp = group.call_state === 'unknown';
       const differ = rows.some((row) => row.error !== group.error);
       const failure = { ...group, idempotency_key: rows.find((row) => row.id === chosen[0])?.idempotency_key };
+      const ids = group.part === 'inbox' ? chosen.map(storedId) : chosen;
       return h(React.Fragment, null,
         h(ui.Card, { isCompact: true },
           h(ui.CardHeader, { actions: { actions: state(group), hasNoOffset: true } },
@@ -64,12 +65,12 @@ function Group({ id, failures }) {
           h(ui.CardBody, { className: 'twinbox-stack' },
             h('pre', null, differ && h('small', null, 'For example:'), group.error),
             h('p', null, group.advice),
-            h(RepairButtons, { failure, consumer: group.part === 'inbox' ? group.name : '', chosen, all: ticked.length ? undefined : group }),
+            h(RepairButtons, { failure, consumer: group.part === 'inbox' ? group.name : '', chosen: ids, all: ticked.length ? undefined : group }),
             ticked.length > 0 && h('div', null, h(ui.Button, { variant: 'link', isInline: true, onClick: () => setTicked([]) }, 'Clear the selection')))),
         !failures.problem && loaded(members, (list) => h(React.Fragment, null,
           rowsTable('Messages of the group', rows, {
             Select: (row) => h(ui.Checkbox, { id: `tick-${row.id}`, 'aria-label': `Select ${row.key ?? row.id}`, isChecked: ticked.includes(row.id), onChange: () => tick(row) }),
-            Event: (row) => eventLink(row.key ?? row.id),
+            Event: (row) => eventLink(row.key ?? storedId(row.id)),
             'Ordering key': (row) => row.ordering_key && eventLink(row.ordering_key),
             'Idempotency key to look up': (row) => lookUp && h('code', { className: 'twinbox-name' }, row.idempotency_key),
             Called: (row) => lookUp && h('time', null, utc(row.called_at ?? '')),

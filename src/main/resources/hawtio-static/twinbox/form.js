@@ -1,7 +1,7 @@
 // Any operation as a form: a dry run first, then a reason and the commit, then the outcome.
 import { Console, run, useRows } from './api.js';
 import { React, h, ui } from './lib.js';
-import { leftOut, loaded, number, problemAlert, rowsTable, stateLabel } from './parts.js';
+import { leftOut, loaded, number, problemAlert, rowsTable, stateLabel, storedId } from './parts.js';
 
 /** @import {Answer, Field, Operation, Result, Values} from './api.js' */
 
@@ -30,6 +30,9 @@ const form = (submit, ...children) => h(ui.Form, {
     submit();
   },
 }, ...children);
+
+/** @type {(operation: string, ids: string) => string} */
+const spelled = (operation, ids) => (/^(inbox|call)-/.test(operation) ? ids.split(',').map(storedId).join(',') : ids);
 
 /** @param {Result} result */
 const notes = (result) => result.notes.map((note, i) => h(ui.Alert, { key: i, variant: 'warning', isInline: true, isPlain: true, title: note }));
@@ -73,7 +76,7 @@ export function OperationForm({ operation, consumer, given = {}, danger, action,
   function commit() {
     // Exactly what the dry run has shown, even if more has failed since. The audit of inbox-assign-key has keys among its ids.
     /** @type {Values} */
-    const same = result?.repair && operation.name !== 'inbox-assign-key' ? { ids: result.repair.ids } : {};
+    const same = result?.repair && operation.name !== 'inbox-assign-key' ? { ids: spelled(operation.name, result.repair.ids) } : {};
     send({ ...values, ...same, ...(reasonField && { reason }) }, true);
   }
   const changesNothing = result?.rows.length === 1 && Object.values(result.rows[0]).every((value) => value === 0);

@@ -30,6 +30,12 @@ export const ago = (time) => time && h('time', { title: utc(time) }, `${age(time
 /** @type {(view: string, query: Record<string, string>, ...text: ReactNode[]) => ReactNode} */
 export const link = (view, query, ...text) => h(router.Link, { to: `/twinbox/${view}?${new URLSearchParams(query)}` }, ...text);
 
+/**
+ * The id of a stored message as operations take it. A bare number could also be a key.
+ * @param {string | number} id
+ */
+export const storedId = (id) => `stored:${id}`;
+
 /** @param {string} id */
 export const eventLink = (id) => link('events', { for: id }, h('code', { className: id.length > 40 ? '' : 'twinbox-name' }, id));
 

@@ -80,6 +80,8 @@ class ConsoleInBrowserTest extends TwinboxTest {
         FROM generate_series(1, 311) AS i, CAST(i <= 203 AS int) AS dead, CAST(? AS text) AS markup
         """,
         MARKUP);
+    // The ids of the stored messages are also the keys of other messages.
+    jdbc.update("INSERT INTO transactional_inbox SELECT 'ledger', generate_series(1, 311)");
   }
 
   private void followAnOrder() {
