@@ -153,6 +153,105 @@ class EraseTest extends CommandTestBase {
     assertThat(count("transactional_inbox WHERE idempotency_key IN ('O-1', 'O-2')")).isEqualTo(2);
   }
 
+  /** Publishes an order for consumers whose key is in its payload, and returns the event's id. */
+  private String publishOrder(String order) {
+    settings.put("twinbox.consume.key", "payload.order");
+    String id = put("{\"order\": \"%s\", \"name\": \"Erika\"}".formatted(order)).toString();
+    jdbc.execute(
+        """
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT id, topic_name, source, payload_hash, seq FROM pubsub_outbox ON CONFLICT DO NOTHING
+        """);
+    return id;
+  }
+
+  private void storeEvent(String consumer, String key, String event) {
+    jdbc.update(
+        "UPDATE transactional_inbox_dead_letter SET attributes = json_build_object('outbox_id', ?) WHERE id = ?",
+        event,
+        Long.valueOf(store(consumer, key)));
+  }
+
+  @Test
+  void aConsumersOwnKeyErasesItsEventsAndTheCopiesOfOtherConsumers() {
+    String applied = publishOrder("O-1");
+    String repeated = publishOrder("O-1");
+    String stored = publishOrder("O-2");
+    String inPubSub = publishOrder("O-3");
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', 'O-1')");
+    storeEvent("ledger", "O-2", stored);
+    storeEvent("mail", applied, applied);
+    storeEvent("stock", "another key", stored);
+    storeEvent("stock", null, inPubSub);
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(repair("erase --ids=O-1,O-2,O-3").lines().skip(1))
+          .containsExactly("O-1 erased", "O-2 erased", "O-3 erased");
+      assertThat(tablesWithHerName()).isEmpty();
+    }
+
+    assertThat(count("transactional_inbox WHERE consumer = 'ledger'")).isEqualTo(3);
+    assertThat(count("inbox_dead")).isZero();
+    // inbox-history leaves these out.
+    assertThat(
+            jdbc.queryForList("SELECT unnest(ids) FROM twinbox_audit WHERE id = 1", String.class))
+        .contains(applied, repeated, stored, inPubSub);
+  }
+
+  @Test
+  void theSameKeyInAnotherTopicIsNotErased() {
+    String event = publishOrder("O-1");
+    jdbc.execute(
+        """
+        SELECT outbox_put('refunds', '{"order": "O-1"}');
+        INSERT INTO twinbox_name VALUES ('topic.name', 'bank', 'refunds'), ('twinbox.consume.key', 'bank', 'payload.order')
+        """);
+    store("bank", "O-1");
+
+    settings.put("topic.name", "");
+    repair("erase --ids=O-1," + event);
+    settings.put("topic.name", TOPIC);
+    repair("erase --ids=O-1");
+
+    assertThat(jdbc.queryForList("SELECT topic_name FROM pubsub_outbox", String.class))
+        .containsExactly("refunds");
+    assertThat(count("inbox_dead WHERE consumer = 'bank'")).isOne();
+  }
+
+  @Test
+  void theNextConsumerCanBlockAnEventWhosePayloadTheFirstHasErased() {
+    String event = publishOrder("O-1");
+    jdbc.execute(
+        "INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders'), ('twinbox.consume.key', 'mail', 'payload.order')");
+    repair("erase --ids=" + event);
+
+    settings.put("twinbox.consumer", "mail");
+    assertThat(repair("erase --ids=" + event)).endsWith(" erased\n");
+    assertThat(count("transactional_inbox WHERE idempotency_key = 'O-1'")).isEqualTo(2);
+
+    settings.put("twinbox.consumer", "never started");
+    assertThat(repair("erase --ids=" + event)).contains("erased, but not blocked");
+  }
+
+  @Test
+  void erasureSaysWhatMayBeLeftInAnotherDatabase() {
+    settings.put("twinbox.consume.key", "payload.order");
+    String event = UUID.randomUUID().toString();
+    storeEvent("ledger", "O-1", event);
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', 'O-2')");
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(repair("erase --ids=O-1,O-2,O-3,event:E-4").replaceAll("\\s+", " "))
+          .contains(
+              "its outbox is in another database. Run erase --ids=%s there".formatted(event),
+              "erased here, but no event in this outbox has its key",
+              "no effect if this is its message key. If the outbox is in another database",
+              "skipped: not found");
+    }
+    assertThat(tablesWithHerName()).isEmpty();
+  }
+
   @Test
   void erasureWaitsForADeliveryThatIsBeingHandled() throws SQLException {
     store("ledger", "evt_1");
