@@ -26,7 +26,7 @@ SELECT wanted.id,
            WHEN l.key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
            WHEN l.call_state = 'not carried out' THEN 'dead letter whose call was refused. Run call-repeat, inbox-replay or inbox-discard'
            WHEN l.call_state = 'unknown' THEN
-             'dead letter whose call may have taken effect. Run inbox-replay first, which uses the same keys and is safe. If it fails again: Look at the service, then run call-answer or call-never-made'
+             'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'
            WHEN l.call_state = 'carried out' THEN
              'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'
            ELSE 'dead letter. Run inbox-replay or inbox-discard'

@@ -122,9 +122,7 @@ class CommandsTest extends CommandTestBase {
     assertThat(event(later)).contains("outbox: waits for %s of the same".formatted(dead));
     assertThat(event("INV-1")).contains("outbox: not in this database\ninbox: applied\n");
     assertThat(event("INV-2"))
-        .contains(
-            "inbox: dead letter whose call may have taken effect. Run inbox-replay first, which uses the same keys and is safe. If it fails again: Look at",
-            "dead_letter: 1");
+        .contains("inbox: dead letter whose call may have taken effect. Look at", "dead_letter: 1");
     assertThat(event("2"))
         .contains("inbox: waits for an earlier message of", "dead_letter: 2\n", "waits_for: 1");
     assertThat(event("INV-9"))
@@ -169,11 +167,7 @@ class CommandsTest extends CommandTestBase {
             "1",
             "Skipped 3: dead letter whose call took effect, so look at the service before"
           },
-          {
-            "call-repeat",
-            "1",
-            "Skipped 2: dead letter whose call may have taken effect. Run inbox-replay first, which uses the same keys and is safe. If it fails again: Look at"
-          },
+          {"call-repeat", "1", "Skipped 2: dead letter whose call may have taken effect. Look at"},
           {"inbox-replay", "3", "Skipped 4: dead letter without a key. Run inbox-assign-key"},
           {
             "inbox-replay --ids=1,5",
