@@ -8,7 +8,5 @@ WHERE consumer = :consumer
   AND idempotency_key = :key
   AND open_calls > 0
   AND :began = ANY (running)
-  AND NOT EXISTS (
-    SELECT
-    FROM jsonb_each(CAST(:lookups AS jsonb)) AS own (name, lookup)
-    WHERE kept_rows -> name -> 'rows' <> lookup -> 'rows')
+  -- NOT EXISTS would become a join, which PostgreSQL does not run again after it has waited for another attempt's update.
+  AND (SELECT bool_or(kept_rows -> name -> 'rows' <> lookup -> 'rows') FROM jsonb_each(CAST(:lookups AS jsonb)) AS own (name, lookup)) IS NOT TRUE

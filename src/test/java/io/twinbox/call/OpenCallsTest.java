@@ -12,8 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.sql.Types;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -142,6 +146,26 @@ class OpenCallsTest extends TwinboxTest {
     // Another delivery applies the message.
     jdbc.execute("DELETE FROM transactional_inbox_call");
     assertThatThrownBy(() -> keep(attempt, "changed")).hasMessageContaining("overtaken");
+  }
+
+  @Test
+  void ofTwoAttemptsThatKeepOtherRowsAtOnceOneFails() throws SQLException {
+    List<Known> attempts = List.of(begin("E1"), begin("E1"));
+    List<CompletableFuture<Boolean>> kept = new ArrayList<>();
+    try (Connection gate = dataSource(databaseUrl).getConnection();
+        Statement statement = gate.createStatement()) {
+      statement.execute("BEGIN; SELECT FROM transactional_inbox_call FOR UPDATE");
+      for (Known attempt : attempts) {
+        kept.add(
+            CompletableFuture.runAsync(
+                    () -> keep(attempt, "read at " + attempt.began()),
+                    task -> new Thread(task).start())
+                .handle((done, failure) -> failure == null));
+      }
+      awaitBlockedSessions(2);
+    }
+
+    assertThat(kept).map(CompletableFuture::join).containsExactlyInAnyOrder(true, false);
   }
 
   private void keep(Known attempt, String rows) {
