@@ -1,7 +1,8 @@
 -- Keeps a page of the topic's query, with the ids that produce gave its rows.
-INSERT INTO source_row (id, payload, attributes, ordering_key)
-SELECT outbox_event_id(coalesce(topic_name, :topic), :source, event_key), payload, attributes, nullif(ordering_key, '')
+INSERT INTO source_row (id, payload, attributes, ordering_key, watermark)
+SELECT outbox_event_id(:topic, :source, event_key), payload, attributes, nullif(ordering_key, ''), watermark
 FROM unnest(CAST(:event_key AS text[]), CAST(:payload AS bytea[]), CAST(:attributes AS text[]), CAST(:ordering_key AS text[]),
-            CAST(:topic_name AS text[]))
-     WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, line)
+            CAST(:topic_name AS text[]), CAST(:watermark AS timestamptz[]))
+     WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, watermark, line)
+WHERE coalesce(topic_name, :topic) = :topic AND btrim(event_key) <> ''
 ORDER BY line

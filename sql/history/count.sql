@@ -5,7 +5,7 @@ SELECT count(*) FILTER (WHERE seq IS NOT NULL) AS in_outbox,
        count(*) FILTER (WHERE coalesce(seq, line) IS NULL) AS missing,
        to_char(max(emitted_at) FILTER (WHERE coalesce(seq, line) IS NULL) AT TIME ZONE 'UTC' + interval '1 second',
                'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS complete_from,
-       count(*) FILTER (WHERE is_waived AND coalesce(seq, line) IS NOT NULL) AS waived,
        count(*) FILTER (WHERE is_ordered) AS ordered,
        coalesce(max(batch), -1) AS last_batch
 FROM history
+WHERE message_id IS NOT NULL

@@ -1,9 +1,10 @@
 -- Returns one batch of the history for the function inbox_store_history.
 SELECT count(*) AS size,
        jsonb_agg(jsonb_build_object(
-         'seq', position, 'key', key, 'payload', encode(event.payload, 'base64'), 'attributes', sent, 'ordering_key', event.ordering_key,
+         'seq', position, 'key', message.key, 'payload', encode(event.payload, 'base64'), 'attributes', sent, 'ordering_key', event.ordering_key,
          'message_id', message_id, 'created_at', emitted_at, 'waived', is_waived,
-         'problem', CASE WHEN key IS NULL THEN 'Restored. It has no key (twinbox.consume.key)' END)) AS events
+         'problem', CASE WHEN message.key IS NULL THEN 'Restored. It has no key (twinbox.consume.key)' END)) AS events,
+       jsonb_agg(message.key) AS keys
 FROM history AS h
 CROSS JOIN LATERAL (
   SELECT payload, attributes, ordering_key FROM pubsub_outbox WHERE seq = h.seq

@@ -3,7 +3,10 @@ package io.twinbox.command;
 import io.twinbox.database.SqlResources;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
@@ -22,7 +25,6 @@ final class History {
       long changed,
       long missing,
       String completeFrom,
-      long waived,
       long ordered,
       long lastBatch) {
 
@@ -31,7 +33,22 @@ final class History {
     }
   }
 
-  record Batch(long size, String events) {}
+  /**
+   * @param undated events from BigQuery that may be from before or after --calls-from
+   * @param example the id of one of them
+   * @param datedFrom a time after the last of them was queued
+   * @param withoutKey unpublished events whose call cannot be waived, because their key is unknown
+   * @param unreadSource a source that may have earlier rows to read, and whose query was not read
+   */
+  record Doubts(
+      long undated,
+      String example,
+      String datedFrom,
+      long withoutKey,
+      String unreadSource,
+      boolean hasEvents) {}
+
+  record Batch(long size, String events, String keys) {}
 
   private final Connection outbox;
   private final NamedParameterJdbcTemplate jdbc;
@@ -40,7 +57,12 @@ final class History {
   History(Connection outbox, MapSqlParameterSource parameters) {
     this.outbox = outbox;
     this.jdbc = Databases.jdbc(outbox);
-    this.parameters = parameters;
+    jdbc.getJdbcTemplate().setFetchSize(1);
+    this.parameters =
+        parameters
+            .addValue("query_source", null)
+            .addValue("unread_from", "infinity")
+            .addValue("read_at", "infinity");
     execute("SET work_mem = '64MB'; SET jit = off");
     execute(statement("create-tables"));
   }
@@ -54,6 +76,30 @@ final class History {
     execute("ANALYZE history");
     return jdbc.queryForObject(
         statement("count"), parameters, new DataClassRowMapper<>(Counts.class));
+  }
+
+  /** Adds the events that the consumer will get through its subscription. */
+  void listUnpublished() {
+    jdbc.update(statement("list-unpublished"), parameters);
+  }
+
+  /** Decides which of the listed events are from before --calls-from. */
+  Doubts date() {
+    jdbc.update(statement("date-events"), parameters);
+    return jdbc.queryForObject(
+        statement("doubts"), parameters, new DataClassRowMapper<>(Doubts.class));
+  }
+
+  /**
+   * Notes that the query of this source is about to be read, to date its events.
+   *
+   * @return the earliest watermark that produce may read
+   */
+  Instant beginDating(String source, String produceFrom) {
+    parameters.addValue("query_source", source).addValue("produce_from", produceFrom);
+    Map<String, Object> start = jdbc.queryForMap(statement("produce-start"), parameters);
+    parameters.addValues(start);
+    return ((Timestamp) start.get("unread_from")).toInstant();
   }
 
   /** Drops the list. Its open transaction would block vacuum while BigQuery is read. */
@@ -78,11 +124,16 @@ final class History {
         new DataClassRowMapper<>(Batch.class));
   }
 
+  Stream<Batch> readUnpublished() {
+    return jdbc.queryForStream(
+        statement("read-unpublished"), parameters, new DataClassRowMapper<>(Batch.class));
+  }
+
   private void execute(String sql) {
     jdbc.getJdbcOperations().execute(sql);
   }
 
-  private static String statement(String name) {
+  static String statement(String name) {
     return SqlResources.read("sql/history/" + name + ".sql");
   }
 }

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import io.twinbox.command.History.Batch;
 import io.twinbox.command.History.Counts;
+import io.twinbox.command.History.Doubts;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
@@ -39,6 +41,9 @@ import picocli.CommandLine.Spec;
             + " their order. Follow the steps in docs/change-a-running-system.md.")
 final class HistoryCommand implements Callable<Integer> {
 
+  private static final String RUN_WITH_QUERY =
+      "Run this in the consumer's folder on your computer, with the topic's query.sql in that folder or the one above it.";
+
   private final Environment environment;
 
   @Spec private CommandSpec spec;
@@ -60,7 +65,8 @@ final class HistoryCommand implements Callable<Integer> {
   @Option(
       names = "--calls-from",
       paramLabel = "TIME",
-      description = "Make calls for events from this time on (default: make no calls)")
+      description =
+          "When the old system stopped: make calls only for events from this time on (default: make no calls for the history)")
   private Instant callsFrom;
 
   @Option(names = "--incomplete", description = "Continue even if some events no longer exist")
@@ -81,12 +87,18 @@ final class HistoryCommand implements Callable<Integer> {
           spec.commandLine(),
           "--from must be at least 7 days ago. The subscription may hold events of that time, which would arrive after later ones");
     }
+    if (callsFrom != null && callsFrom.isAfter(Instant.now())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--calls-from is in the future, so events until then would get their call from both systems. Stop the old system first, and pass the time at which it stopped");
+    }
     Path folder = copy.consumersFolder(environment);
     boolean calls = Folders.hasCall(folder);
+    boolean takesOver = calls && callsFrom != null;
     MapSqlParameterSource parameters =
         copy.parameters(environment)
             .addValue("from", Objects.toString(from, "-infinity"), Types.OTHER)
-            .addValue("calls_from", calls ? Objects.toString(callsFrom, "infinity") : "-infinity");
+            .addValue("calls_from", calls ? Objects.toString(callsFrom, "infinity") : null);
     Databases databases = new Databases(environment);
     try (Connection outbox = databases.primary().getConnection();
         Connection inbox = databases.connectToInbox()) {
@@ -94,29 +106,43 @@ final class HistoryCommand implements Callable<Integer> {
       History history = new History(outbox, parameters);
       Counts counts = history.list();
       NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
-      if (!requireNew(toInbox, parameters, counts)) {
+      if (!requireNew(toInbox, parameters, counts, calls)) {
         copy.warnOfUnknownConsumer();
       }
       // Reading BigQuery may take long, so no transaction stays open.
       inbox.rollback();
       Path queryDir = Folders.withQuery(folder);
-      if (counts.missing() > 0 && Folders.hasQuery(queryDir)) {
+      boolean hasQuery = Folders.hasQuery(queryDir);
+      if (hasQuery && (takesOver || counts.missing() > 0)) {
         history.forgetList();
-        readBigQuery(history, queryDir, queryDir.equals(folder));
+        readBigQuery(history, queryDir, queryDir.equals(folder), takesOver);
         counts = history.list();
-        requireNew(toInbox, parameters, counts);
+        requireNew(toInbox, parameters, counts, calls);
       }
-      report(counts, calls);
+      if (calls) {
+        history.listUnpublished();
+      }
+      if (takesOver) {
+        requireCertainty(history.date(), hasQuery);
+      }
+      report(counts);
       spec.commandLine()
           .getErr()
           .printf(
               "The subscription %s must exist already. Otherwise the events that are published until it does are lost.%n",
               environment.getProperty("subscription.name"));
-      if (copy.commits()) {
-        long stored = store(history, counts, toInbox, parameters);
+      // A dry run stores the history too, because calls are counted in the consumer's tables.
+      if (copy.commits() || calls) {
+        HistoryInbox target = new HistoryInbox(toInbox, parameters);
+        long stored = store(history, counts, target);
         // consume must not have started meanwhile.
         copy.requireStopped(toInbox, parameters);
-        spec.commandLine().getOut().printf("%,12d  stored. Now start consume.%n", stored);
+        PrintWriter out = spec.commandLine().getOut();
+        if (calls) {
+          target.reportCalls(out);
+        }
+        out.printf(
+            "%,12d  %s%n", stored, copy.commits() ? "stored. Now start consume." : "to store");
       }
       copy.end(inbox);
     }
@@ -127,23 +153,71 @@ final class HistoryCommand implements Callable<Integer> {
     return published.isAfter(Instant.now().minus(RestoreCommand.PUB_SUB_RETENTION));
   }
 
-  private void readBigQuery(History history, Path queryDir, boolean isOwn)
+  private void readBigQuery(History history, Path queryDir, boolean isOwn, boolean takesOver)
       throws InterruptedException {
     Environment topic = isOwn ? environment : TopicSettings.read(queryDir, Map.of());
     String source = topic.getRequiredProperty("twinbox.source");
+    // A row is published some time after its watermark.
+    Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
+    if (takesOver) {
+      // Rows that are older than --from may have been queued recently, or not yet.
+      Instant start =
+          history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
+      since = start.isBefore(since) ? start : since;
+    }
     new SourceRows(
             environment,
             queryDir.resolve("query.sql"),
             topic.getRequiredProperty("twinbox.produce.max-bytes-billed", Long.class),
             spec.commandLine().getErr()::println)
         .read(
-            // A row is published some time after its watermark.
-            from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1)),
+            since,
             step == null ? null : DurationStyle.SIMPLE.parse(step),
             page -> history.addRows(source, page));
   }
 
-  private void report(Counts counts, boolean calls) {
+  /** Refuses if a call that the old system has made could be made again. */
+  private void requireCertainty(Doubts doubts, boolean hasQuery) {
+    if (doubts.undated() > 0) {
+      throw new IllegalStateException(
+          "Cannot tell whether the old system has made the calls of %,d events from BigQuery, such as %s. %s"
+              .formatted(doubts.undated(), doubts.example(), explainUndated(doubts, hasQuery)));
+    }
+    if (doubts.unreadSource() != null) {
+      throw new IllegalStateException(
+          "produce may still read rows of the source %s from before --calls-from, and they would get their call again. %s If that source is no longer read, move it to the present with produce-set-watermark."
+              .formatted(
+                  doubts.unreadSource(),
+                  hasQuery
+                      ? "The query.sql here has another twinbox.source, so let produce catch up first."
+                      : RUN_WITH_QUERY));
+    }
+    if (!hasQuery && !doubts.hasEvents()) {
+      throw new IllegalStateException(
+          "The topic has no events yet. If produce later reads rows from before --calls-from, they would get their call again. "
+              + RUN_WITH_QUERY
+              + " If the topic has no query and this is the right outbox, there is no history: start consume.");
+    }
+    if (doubts.withoutKey() > 0) {
+      throw new IllegalStateException(
+          "%,d events from before --calls-from are not published yet, and have no key (twinbox.consume.key) by which to waive their call. Leave consume stopped, let produce and dispatch publish them, and try again. outbox-dead and produce-rejects show those that are stuck."
+              .formatted(doubts.withoutKey()));
+    }
+  }
+
+  private String explainUndated(Doubts doubts, boolean hasQuery) {
+    String advice =
+        hasQuery
+            ? "query.sql no longer returns their rows as they were queued, or returns no watermark. Restore the rows or the query"
+                + (from == null ? "." : ", or leave out --from.")
+            : "They were queued after --calls-from, but their rows may be older. " + RUN_WITH_QUERY;
+    return doubts.datedFrom() == null
+        ? advice
+        : "%s If that is impossible, --calls-from=%s makes no call for any event before that time, and you must make the missing ones yourself."
+            .formatted(advice, doubts.datedFrom());
+  }
+
+  private void report(Counts counts) {
     PrintWriter out = spec.commandLine().getOut();
     out.printf("%,12d  events from the outbox%n", counts.inOutbox());
     if (counts.inBigQuery() > 0) {
@@ -153,10 +227,6 @@ final class HistoryCommand implements Callable<Integer> {
       out.printf(
           "%,12d  of these differ from what was published: the row or the query has changed%n",
           counts.changed());
-    }
-    if (calls) {
-      out.printf("%,12d  take effect without a call%n", counts.waived());
-      out.printf("%,12d  get their call%n", counts.events() - counts.waived());
     }
     if (counts.missing() > 0) {
       out.printf("%,12d  are missing%n", counts.missing());
@@ -172,35 +242,35 @@ final class HistoryCommand implements Callable<Integer> {
 
   /** Returns whether a process of the consumer has run in this database. */
   private boolean requireNew(
-      NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters, Counts counts) {
+      NamedParameterJdbcTemplate inbox,
+      MapSqlParameterSource parameters,
+      Counts counts,
+      boolean calls) {
     Map<String, Object> consumer =
         inbox.queryForMap(SqlResources.read("sql/history/consumer.sql"), parameters);
     boolean hasRun = copy.requireStopped(inbox, parameters);
     if (counts.ordered() > 0 && (Boolean) consumer.get("has_begun")) {
       throw new IllegalStateException(
-          "This consumer has applied or stored events already, so older ones of their ordering keys would come too late. If it has its history, start consume. Otherwise empty its tables, give it a new twinbox.consumer and a new subscription, and begin again.");
+          "This consumer has applied or stored events already, so older ones of their ordering keys would come too late. If it has its history, start consume. Otherwise empty the tables that its handler writes, give it a new twinbox.consumer and a new subscription, and begin again."
+              + (calls
+                  ? " This run has not changed which events get their call: to change that, begin again, too. If this consumer has made calls, it is then the old system, so --calls-from must be the time at which it stopped."
+                  : ""));
     }
     return hasRun || (Boolean) consumer.get("has_maintain");
   }
 
-  private long store(
-      History history,
-      Counts counts,
-      NamedParameterJdbcTemplate inbox,
-      MapSqlParameterSource parameters) {
-    InboxCopy.nameOperator(inbox);
+  private long store(History history, Counts counts, HistoryInbox inbox) {
     Progress progress = new Progress(spec.commandLine().getErr()::println, "events copied");
     long stored = 0;
     for (long number = 0; number <= counts.lastBatch(); number++) {
       Batch batch = history.read(number);
       if (batch.size() > 0) {
-        stored +=
-            inbox.queryForObject(
-                "SELECT inbox_store_history(:consumer, :events, :reason)",
-                parameters.addValue("events", batch.events(), Types.OTHER),
-                Long.class);
+        stored += inbox.add(batch, true);
         progress.add(batch.size(), counts.events());
       }
+    }
+    try (Stream<Batch> unpublished = history.readUnpublished()) {
+      unpublished.forEach(batch -> inbox.add(batch, false));
     }
     return stored;
   }
