@@ -245,6 +245,16 @@ CREATE TABLE twinbox_audit (
 );
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();
 
+-- The keys of erased events for consumers with their own twinbox.consume.key. They cannot be computed once the payload is
+-- gone.
+CREATE TABLE twinbox_erased (
+  event uuid NOT NULL,
+  consumer text COLLATE "C" NOT NULL,
+  key text COLLATE "C" NOT NULL,
+  CONSTRAINT twinbox_erased_pkey PRIMARY KEY (event, consumer, key)
+);
+CREATE INDEX twinbox_erased_by_key ON twinbox_erased (consumer, key);
+
 -- The values that a setting may have for a consumer, a subscription or a topic: the first that was used, and those that an
 -- operator has accepted.
 CREATE TABLE twinbox_name (
@@ -527,13 +537,14 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 
 -- inbox_event_id(attributes json) RETURNS uuid
 --   The id of a stored message's event in the outbox, or NULL.
---   Defined in V20.
+--   Defined in V20, V28.
 
 -- inbox_find(topic text, source text, its_consumer text, ids text) RETURNS TABLE(id bigint, name text)
---   A consumer's stored messages for a list of their ids, their keys, the ids or keys of their events, and groups of
---   failures. A number of up to 12 digits is always an id, of any consumer. name is the id or, if there is none, what was
---   given.
---   Defined in V20.
+--   The same with the consumer's recorded key, as 0.5.0 calls it.
+-- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
+--   A consumer's stored messages for a list of ids and groups of failures. The id of a stored message may be of any
+--   consumer. name is the id or, if there is none, what was given.
+--   Defined in V20, V28.
 
 -- inbox_is_postponed(due_at timestamptz) RETURNS boolean
 --   Whether a stored message is due later than any retry would be, Retry-After included.
@@ -544,13 +555,21 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   transaction ends.
 --   Defined in V2.
 
+-- inbox_key_parts(its_consumer text) RETURNS text
+--   The recorded twinbox.consume.key of a consumer or, if that is not certain, the default.
+--   Defined in V28.
+
 -- inbox_knows(its_consumer text, its_key text) RETURNS boolean
 --   Whether a consumer has received a message.
---   Defined in V10.
+--   Defined in V10, V30.
 
 -- inbox_message_key(parts text, payload bytea, attributes json, message_id text) RETURNS text
 --   The idempotency key of a message, or NULL if it has none. parts is twinbox.consume.key without spaces.
 --   Defined in V13.
+
+-- inbox_messages_of(its_consumer text, key_parts text, events uuid[]) RETURNS TABLE(event uuid, key text, stored bigint)
+--   The keys and stored messages of events for one consumer, as far as they are known.
+--   Defined in V28.
 
 -- inbox_next_attempt(failures integer) RETURNS timestamptz
 --   When to try a message again that has failed this often: after a random pause that is four times as long each time, up to
@@ -581,9 +600,14 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   after the backup.
 --   Defined in V11.
 
+-- inbox_spell(topic text, source text, its_consumer text, key_parts text, names text[]) RETURNS text[]
+--   Adds the prefix to those ids of stored messages that would be ambiguous without it.
+--   Defined in V28.
+
 -- inbox_store_history(its_consumer text, events jsonb, reason text) RETURNS bigint
---   Does what inbox_restore does, and waives the calls of the events that ask for it.
---   Defined in V24.
+--   Does what inbox_restore does, then sets or removes the waiver of each event's call. An event without a message_id is not
+--   published yet, and is not stored. Leaves alone messages that came from Pub/Sub or have had an attempt.
+--   Defined in V24, V30.
 
 -- inbox_take(its_consumer text, max_attempts integer, most integer) RETURNS SETOF transactional_inbox_dead_letter
 --   Takes stored messages that are due, or that an operator wants replayed, and returns them with those that wait behind
@@ -618,9 +642,14 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   The id of an event that has a key of its own. The same event has the same id, whenever and wherever it is read.
 --   Defined in V1.
 
+-- outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean) RETURNS TABLE(key text, event uuid)
+--   The events that have these keys for a consumer with its own twinbox.consume.key: erased ones and, with read_payloads,
+--   those that one scan of the topic finds.
+--   Defined in V28.
+
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
 --   The events for a list of ids, event keys and groups of failures. name is the id or, if there is none, what was given.
---   Defined in V20.
+--   Defined in V20, V28.
 
 -- outbox_id_of(topic text, source text, given text) RETURNS uuid
 --   The id of an event, given that id or its event_key. NULL for a key that the outbox does not know.
@@ -630,9 +659,17 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Whether an event is due later than any retry would be.
 --   Defined in V23.
 
+-- outbox_message_key(key_parts text, event uuid) RETURNS text
+--   The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
+--   Defined in V28.
+
 -- outbox_new_id() RETURNS uuid
 --   The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
 --   Defined in V1.
+
+-- outbox_origin(event uuid, OUT topic_name text, OUT source text) RETURNS record
+--   The topic and source of an event. NULL if this outbox has never had it.
+--   Defined in V28.
 
 -- outbox_put(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 -- outbox_put(topic text, payload bytea, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
@@ -722,6 +759,10 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 -- twinbox_audit_describe() RETURNS trigger
 --   Defined in V20.
 
+-- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
+--   A step of twinbox_resolve. How to write each reading of an ambiguous id.
+--   Defined in V28.
+
 -- twinbox_consumers(topic text, own text, own_key_parts text) RETURNS TABLE(consumer text, key_parts text)
 --   The caller's own consumer, and those whose consume or maintain has run for the topic in this database. key_parts is
 --   their twinbox.consume.key, or NULL if that is not certain.
@@ -733,9 +774,23 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Defined in V27.
 
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
+--   The same with the consumer's recorded key, as 0.5.0 calls it.
+-- twinbox_erase(its_topic text, its_source text, its_consumer text, key_parts text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
 --   Their ids stay, so those that have not taken effect never do.
---   Defined in V10, V15.
+--   Defined in V10, V15, V29.
+
+-- twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[]) RETURNS record
+--   A step of twinbox_erase.
+--   Defined in V29.
+
+-- twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[]) RETURNS TABLE(given text, name text, events uuid[], copies jsonb)
+--   A step of twinbox_erase. The events that each id names, and their keys and stored messages for each consumer.
+--   Defined in V29.
+
+-- twinbox_erase_result(its_consumer text, key_parts text, events uuid[], in_outbox boolean, received boolean, keys text[]) RETURNS text
+--   A step of twinbox_erase. Says what is gone, and what may be left.
+--   Defined in V29.
 
 -- twinbox_error_kind(error text) RETURNS bigint
 --   A hash of what errors of one cause have in common: the line of the route, the status of a call, and the text without
@@ -751,9 +806,31 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   them.
 --   Defined in V20.
 
+-- twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+--   A step of twinbox_readings.
+--   Defined in V28.
+
+-- twinbox_read_as_message(topic text, its_consumer text, key_parts text, ids text[], read_payloads boolean) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+--   A step of twinbox_readings.
+--   Defined in V28.
+
+-- twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
+--   What each id names: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). It is ambiguous
+--   if these are not the same. A reading can have several rows. If its_consumer is NULL, only events count. read_payloads
+--   also finds the events of message keys, by a scan of the topic.
+--   Defined in V28.
+
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
 --   The operations that are safe for a failure, the usual one first, and how to choose.
 --   Defined in V20, V26.
+
+-- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+--   As twinbox_readings, but fails if an id is ambiguous.
+--   Defined in V28.
+
+-- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
+--   A step of twinbox_readings. What ids could mean, with their prefix and without.
+--   Defined in V28.
 
 -- twinbox_split(ids text) RETURNS SETOF text
 --   The parts of a list. Only NULL has none, so that a lone comma is not taken for no list, which may mean all.
