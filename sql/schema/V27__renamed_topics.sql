@@ -62,7 +62,7 @@ DECLARE
   accepted text[];
 BEGIN
   IF copies > 0 THEN
-    RAISE EXCEPTION 'produce has queued % events again under the name %, and % would apply them a second time', copies, its_value, its_user
+    RAISE EXCEPTION 'produce has queued events again under the name %, and % would apply % of them a second time', its_value, its_user, copies
       USING HINT = 'Erase these copies first: see docs/add-a-topic.md#change-a-name.';
   END IF;
   INSERT INTO twinbox_name

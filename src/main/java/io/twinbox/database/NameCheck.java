@@ -58,6 +58,7 @@ class NameCheck {
             .query(
                 (row, n) ->
                     finding(
+                        jdbc,
                         new Name(row.getString(1), row.getString(2), row.getString(3)),
                         row.getString(4)))
             .list();
@@ -78,7 +79,7 @@ class NameCheck {
         .substring(0, 16);
   }
 
-  private static Finding finding(Name name, String known) {
+  private static Finding finding(JdbcClient jdbc, Name name, String known) {
     String change =
         name.setting.equals(QUERY)
             ? "topic.name is %s, but %s has used this query or twinbox.source so far"
@@ -88,9 +89,10 @@ class NameCheck {
     String condition =
         switch (name.setting) {
           case QUERY ->
-              "To keep the new name, first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read. Only a second topic with consumers of its own may skip that";
+              "To keep the new name, %s. Only a second topic with consumers of its own may skip that"
+                  .formatted(skipOldRows(jdbc, known.split(" or ", -1)));
           case "twinbox.source" ->
-              "If the new source has the same rows, first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read";
+              "If the new source has the same rows, " + skipOldRows(jdbc, name.usedBy);
           case "topic.name" ->
               "If produce has already run under the new name, first erase the copies that it has published, whichever name you keep";
           default -> "Keep the new value only if no old event can arrive again";
@@ -99,5 +101,15 @@ class NameCheck {
         change + ". Known events would look new, and take effect again",
         "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then `accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes` allows the new value."
             .formatted(condition, name.setting, name.usedBy, name.value));
+  }
+
+  private static String skipOldRows(JdbcClient jdbc, String... topics) {
+    return "first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read"
+        + jdbc.sql(SqlResources.read("sql/produce/first-unread.sql"))
+            .param("topics", topics)
+            .query(String.class)
+            .optional()
+            .map(time -> ". If it has stopped already, that is twinbox.produce.from=" + time)
+            .orElse("");
   }
 }

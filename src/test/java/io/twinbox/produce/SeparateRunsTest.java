@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each run of produce has an instance and settings of its own, as with a CronJob. */
+@Tag("slow")
 class SeparateRunsTest extends TwinboxTest {
 
   private static final String QUERY = ProduceFixture.QUERY.formatted("orders");
@@ -44,12 +46,15 @@ class SeparateRunsTest extends TwinboxTest {
     assertThatThrownBy(() -> produce("topic.name=sales", "twinbox.source=sales"))
         .hasStackTraceContaining(REFUSAL);
     topicFile("query.sql", QUERY + " AND true");
-    assertThatThrownBy(() -> produce("topic.name=sales")).hasStackTraceContaining(REFUSAL);
+    String advice = "twinbox.produce.from=2026-03-01T10:00:00.000001Z";
+    assertThatThrownBy(() -> produce("topic.name=sales"))
+        .hasStackTraceContaining(REFUSAL)
+        .hasStackTraceContaining(advice);
     assertThat(count("pubsub_outbox")).isEqualTo(5);
 
     jdbc.execute(
         "SELECT twinbox_accept_name(setting, used_by, 'sales', 'test') FROM twinbox_name WHERE setting = 'query.sql'");
-    produce("topic.name=sales", "twinbox.produce.from=2026-03-01T10:00:01Z");
+    produce("topic.name=sales", advice);
     assertThat(count("pubsub_outbox")).isEqualTo(7);
   }
 
@@ -75,7 +80,8 @@ class SeparateRunsTest extends TwinboxTest {
     produce("topic.name=sales", "twinbox.source=sales");
     String accept = "SELECT twinbox_accept_name('topic.name', 'ledger', 'sales', 'test')";
 
-    assertThatThrownBy(() -> jdbc.execute(accept)).hasMessageContaining("queued 5 events again");
+    assertThatThrownBy(() -> jdbc.execute(accept))
+        .hasMessageContaining("would apply 5 of them a second time");
 
     jdbc.execute(
         "SELECT twinbox_erase('sales', 'ledger', ARRAY(SELECT CAST(twinbox_copies('ledger', 'sales') AS text)), 'copies')");
