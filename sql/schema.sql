@@ -119,6 +119,35 @@ CREATE INDEX pubsub_outbox_queue_by_key ON pubsub_outbox_queue (topic_name, orde
 CREATE INDEX pubsub_outbox_queue_by_key_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NOT NULL AND due_at < 'infinity'::timestamp with time zone;
 CREATE INDEX pubsub_outbox_queue_by_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NULL;
 
+-- Each comparison of a consumer's amounts with BigQuery's, by the command reconcile.
+CREATE TABLE reconcile_result (
+  id bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
+  topic_name text COLLATE "C" NOT NULL,
+  consumer text COLLATE "C" NOT NULL,
+  -- That of the pair of files NAME.totals.bigquery.sql and NAME.totals.postgres.sql.
+  name text COLLATE "C" NOT NULL,
+  scheduled boolean NOT NULL,
+  checked_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  since timestamptz NOT NULL,
+  until timestamptz NOT NULL,
+  result text NOT NULL,
+  -- Why there is no verdict, or what may explain a difference.
+  reason text,
+  groups bigint NOT NULL,
+  -- How many of the groups differ.
+  differing bigint NOT NULL,
+  -- The sums over all groups, by currency if there is such a column: [{"group": {"currency": "EUR"}, "column": "total",
+  -- "bigquery": "100.00", "postgres": "10.00", "difference": "-90.00"}].
+  totals jsonb NOT NULL,
+  -- The first differences, in the form of totals. A side that does not have the group is null. Groups may name people, so a
+  -- later result removes them after 35 days.
+  examples jsonb NOT NULL,
+  bytes_billed bigint NOT NULL,
+  CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
+  CONSTRAINT reconcile_result_known CHECK (result = ANY (ARRAY['balanced'::text, 'different'::text, 'not final'::text, 'nothing compared'::text, 'failed'::text]))
+);
+CREATE INDEX reconcile_result_by_time ON reconcile_result (consumer, name, checked_at);
+
 -- One row per message that took effect, written in the transaction of the effect. Deleting a row lets its message take
 -- effect again.
 CREATE TABLE transactional_inbox (
@@ -747,6 +776,10 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
+
+-- reconcile_record(comparison jsonb) RETURNS void
+--   Adds a row to reconcile_result.
+--   Defined in V32.
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.

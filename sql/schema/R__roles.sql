@@ -34,7 +34,7 @@ BEGIN
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
-        'twinbox_readings', 'twinbox_resolve', 'inbox_spell')
+        'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.
@@ -97,7 +97,7 @@ BEGIN
     inbox_message, twinbox_failure,
     produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed
     TO twinbox_maintain;
-  GRANT SELECT ON transactional_inbox_consumer, twinbox_name TO twinbox_maintain;
+  GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
   -- Locking a row takes an UPDATE right. This column is generated, so nobody can write it.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
