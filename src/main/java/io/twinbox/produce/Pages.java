@@ -81,7 +81,7 @@ public final class Pages implements Iterator<Map<String, Object>> {
   }
 
   /** Returns a message's data: BYTES as they are, a STRING as UTF-8, and null for NULL. */
-  public static byte[] payload(Field column, FieldValue value) {
+  static byte[] payload(Field column, FieldValue value) {
     if (value.isNull()) {
       return null;
     }

@@ -10,10 +10,8 @@ import com.google.cloud.bigquery.JobInfo;
 import com.google.cloud.bigquery.JobStatistics.QueryStatistics;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.TableId;
-import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -26,30 +24,22 @@ public final class QueryJob {
           + " Rows are missing without an error unless a row access policy grants all of them to"
           + " this service account. See docs/query.md.";
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(30);
-  private static final int MAX_LABEL_LENGTH = 63;
-
   private final BigQuery bigQuery;
   private final QueryJobConfiguration query;
+  private final Function<BigQueryException, RuntimeException> explanation;
   private final QueryStatistics plan;
   private final JobId id;
   private boolean accepted;
+  private Job done;
 
-  /**
-   * @param topic labels the job, so that its cost can be found in BigQuery's billing data
-   */
-  QueryJob(BigQuery bigQuery, String topic, QueryJobConfiguration.Builder query) {
+  QueryJob(
+      BigQuery bigQuery,
+      QueryJobConfiguration query,
+      Function<BigQueryException, RuntimeException> explanation) {
     this.bigQuery = bigQuery;
-    String label = topic.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "_");
-    this.query =
-        query.build().toBuilder()
-            .setJobTimeoutMs(TIMEOUT.toMillis())
-            .setLabels(
-                Map.of(
-                    "twinbox-topic",
-                    label.substring(0, Math.min(label.length(), MAX_LABEL_LENGTH))))
-            .build();
-    Job dryRun = bigQuery.create(JobInfo.of(this.query.toBuilder().setDryRun(true).build()));
+    this.query = query;
+    this.explanation = explanation;
+    Job dryRun = bigQuery.create(JobInfo.of(query.toBuilder().setDryRun(true).build()));
     plan = dryRun.getStatistics();
     // With an id of our own, a request that is sent twice starts one job. Without the location,
     // BigQuery would look for the job in US and EU only.
@@ -61,24 +51,63 @@ public final class QueryJob {
   }
 
   /** The columns and the estimated cost. */
-  QueryStatistics plan() {
+  public QueryStatistics plan() {
     return plan;
   }
 
-  /** Returns the job when it has succeeded. */
-  public Job run() throws InterruptedException {
-    Job job = bigQuery.create(JobInfo.of(id, query));
-    accepted = true;
-    Job done = job.waitFor();
-    if (done == null) {
-      throw new BigQueryException(404, "the BigQuery job " + id.getJob() + " was not found");
+  /** Tells a person what the query will cost, and throws if that is more than its limit. */
+  public void announceCost(Consumer<String> report, String limitedBy) {
+    Long bytes = plan.getTotalBytesProcessed();
+    report.accept(
+        bytes == null
+            ? "BigQuery does not report how many bytes it will process."
+            : "BigQuery will process %,d bytes.".formatted(bytes));
+    if (bytes != null && bytes > query.getMaximumBytesBilled()) {
+      throw new IllegalArgumentException(
+          "%s allows %,d bytes. Choose a shorter span or raise the limit."
+              .formatted(limitedBy, query.getMaximumBytesBilled()));
     }
-    return done;
   }
 
-  /** Begins to read the result. */
-  Pages pages(
-      Job done, Function<BigQueryException, RuntimeException> explanation, Progress progress) {
+  /**
+   * Returns when the query has succeeded.
+   *
+   * @return the bytes billed, or null if BigQuery hides them
+   */
+  public Long run(Consumer<String> warning) throws InterruptedException {
+    try {
+      Job job = bigQuery.create(JobInfo.of(id, query));
+      accepted = true;
+      done = job.waitFor();
+      if (done == null) {
+        throw new BigQueryException(404, "the BigQuery job " + id.getJob() + " was not found");
+      }
+    } catch (BigQueryException e) {
+      throw explanation.apply(e);
+    }
+    Long billed = done.<QueryStatistics>getStatistics().getTotalBytesBilled();
+    if (billed == null) {
+      warning.accept(ROW_LEVEL_SECURITY);
+    }
+    return billed;
+  }
+
+  /** Begins to read the result of a topic's query. */
+  Pages pages(Progress progress) {
+    return new Pages(readAhead(), plan.getSchema().getFields(), progress);
+  }
+
+  /** Reads the result. Values are strings or null, except that a column payload has bytes. */
+  public void forEachRow(Progress progress, Consumer<Object[]> row) {
+    readAhead()
+        .forEachRemaining(
+            page -> {
+              page.rows().forEach(row);
+              progress.add(page.rows().size(), page.totalRows());
+            });
+  }
+
+  private ReadAhead readAhead() {
     TableId result = ((QueryJobConfiguration) done.getConfiguration()).getDestinationTable();
     FieldList columns = plan.getSchema().getFields();
     ResultTable source = new ResultTable(bigQuery.getOptions(), result, columns, explanation);
@@ -86,7 +115,7 @@ public final class QueryJob {
     SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("bigquery-page-");
     threads.setDaemon(true);
     threads.setConcurrencyLimit(ReadAhead.PAGES);
-    return new Pages(new ReadAhead(source, threads), columns, progress);
+    return new ReadAhead(source, threads);
   }
 
   /**

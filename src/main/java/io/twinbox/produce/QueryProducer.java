@@ -1,9 +1,6 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.BigQuery;
-import com.google.cloud.bigquery.BigQueryException;
-import com.google.cloud.bigquery.Job;
-import com.google.cloud.bigquery.JobStatistics.QueryStatistics;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import java.nio.file.Path;
 import java.sql.Timestamp;
@@ -36,15 +33,13 @@ class QueryProducer extends DefaultProducer {
   private static final String READ_LESS =
       "Set twinbox.produce.from to a recent time, and read earlier rows with `backfill --step=1d`.";
 
-  private final BigQuery bigQuery;
+  private final QueryRunner runner;
   private final Path file;
-  private final String topic;
 
   QueryProducer(Endpoint endpoint, BigQuery bigQuery, Path file, String topic) {
     super(endpoint);
-    this.bigQuery = bigQuery;
+    this.runner = new QueryRunner(bigQuery, topic, READ_LESS);
     this.file = file;
-    this.topic = topic;
   }
 
   @Override
@@ -58,28 +53,21 @@ class QueryProducer extends DefaultProducer {
         query
             .rows(time(run.get("since")), time(run.get("until")))
             .setMaximumBytesBilled(maxBytesBilled);
-    QueryJob job = null;
+    QueryJob job = query.dryRun(runner, rows);
+    Long bytes = job.plan().getTotalBytesProcessed();
+    assertAffordable(bytes, maxBytesBilled);
+    // BigQuery bills the job even if we lose track of it.
+    exchange.setVariable("bytesBilled", bytes == null ? null : Math.max(bytes, MIN_BYTES_BILLED));
     try {
-      job = query.dryRun(bigQuery, topic, rows);
-      Long bytes = job.plan().getTotalBytesProcessed();
-      assertAffordable(bytes, maxBytesBilled);
-      // BigQuery bills the job even if we lose track of it.
-      exchange.setVariable("bytesBilled", bytes == null ? null : Math.max(bytes, MIN_BYTES_BILLED));
-      Job done = job.run();
-      Long billed = done.<QueryStatistics>getStatistics().getTotalBytesBilled();
-      if (billed == null) {
-        log.warn("{}: {}", file.getFileName(), QueryJob.ROW_LEVEL_SECURITY);
-      }
+      Long billed = job.run(warning -> log.warn("{}: {}", file.getFileName(), warning));
       exchange.setVariable("bytesBilled", billed);
-      exchange
-          .getMessage()
-          .setBody(job.pages(done, e -> query.explain(e, READ_LESS), new Progress(log::info)));
-    } catch (BigQueryException e) {
-      if (job != null && job.failedForFree()) {
+    } catch (IllegalStateException e) {
+      if (job.failedForFree()) {
         exchange.setVariable("bytesBilled", 0L);
       }
-      throw query.explain(e, READ_LESS);
+      throw e;
     }
+    exchange.getMessage().setBody(job.pages(new Progress(log::info)));
   }
 
   private static Instant time(Object timestamp) {

@@ -16,6 +16,7 @@ import com.google.cloud.bigquery.BigQueryOptions;
 import com.google.cloud.bigquery.Field;
 import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.FieldValue;
+import com.google.cloud.bigquery.StandardSQLTypeName;
 import com.google.cloud.bigquery.TableId;
 import com.google.cloud.http.HttpTransportOptions;
 import java.io.IOException;
@@ -138,11 +139,12 @@ final class ResultTable implements ReadAhead.Source {
   /** Returns the payload as bytes, and other values as strings. */
   private static Object value(Field column, String text) {
     FieldValue value = FieldValue.of(FieldValue.Attribute.PRIMITIVE, text);
-    return switch (column.getName()) {
-      case "payload" -> Pages.payload(column, value);
-      case "watermark" -> value.getTimestampInstant().toString();
-      // PostgreSQL has no NUL in texts. queue-events.sql rejects rows with its symbol.
-      default -> value.getStringValue().replace('\0', '\u2400');
-    };
+    if (column.getName().equals("payload")) {
+      return Pages.payload(column, value);
+    }
+    return column.getType().getStandardType() == StandardSQLTypeName.TIMESTAMP
+        ? value.getTimestampInstant().toString()
+        // PostgreSQL has no NUL in texts. queue-events.sql rejects rows with its symbol.
+        : value.getStringValue().replace('\0', '\u2400');
   }
 }

@@ -1,7 +1,5 @@
 package io.twinbox.produce;
 
-import com.google.cloud.bigquery.BigQuery;
-import com.google.cloud.bigquery.BigQueryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,8 +15,7 @@ public final class SourceRows {
   /** As in a scheduled run. */
   private static final Instant END = Instant.parse("9000-01-01T00:00:00Z");
 
-  private final BigQuery bigQuery;
-  private final String topic;
+  private final QueryRunner runner;
   private final TopicQuery query;
   private final long maxBytesBilled;
   private final Consumer<String> report;
@@ -28,11 +25,7 @@ public final class SourceRows {
    */
   public SourceRows(
       Environment environment, Path file, long maxBytesBilled, Consumer<String> report) {
-    this.bigQuery =
-        BigQueryConfiguration.client(
-            environment.getRequiredProperty("google.cloud.project"),
-            environment.getRequiredProperty("bigquery.emulator.host"));
-    this.topic = environment.getRequiredProperty("topic.name");
+    this.runner = new QueryRunner(environment, READ_LESS);
     this.query = TopicQuery.read(file);
     this.maxBytesBilled = maxBytesBilled;
     this.report = report;
@@ -48,21 +41,15 @@ public final class SourceRows {
     while (since.isBefore(END)) {
       boolean isLast = step == null || since.plus(step).isAfter(Instant.now());
       Instant until = isLast ? END : since.plus(step);
-      try {
-        QueryJob job =
-            query.dryRun(
-                bigQuery, topic, query.rows(since, until).setMaximumBytesBilled(maxBytesBilled));
-        Long bytes = job.plan().getTotalBytesProcessed();
+      QueryJob job =
+          query.dryRun(runner, query.rows(since, until).setMaximumBytesBilled(maxBytesBilled));
+      Long bytes = job.plan().getTotalBytesProcessed();
+      if (bytes != null) {
         report.accept(
-            bytes == null
-                ? QueryJob.ROW_LEVEL_SECURITY
-                : "BigQuery will process %,d bytes for the rows from %s on."
-                    .formatted(bytes, since));
-        job.pages(job.run(), e -> query.explain(e, READ_LESS), new Progress(report))
-            .forEachRemaining(pages);
-      } catch (BigQueryException e) {
-        throw query.explain(e, READ_LESS);
+            "BigQuery will process %,d bytes for the rows from %s on.".formatted(bytes, since));
       }
+      job.run(report);
+      job.pages(new Progress(report)).forEachRemaining(pages);
       since = until;
     }
   }

@@ -1,7 +1,5 @@
 package io.twinbox.produce;
 
-import com.google.cloud.bigquery.BigQuery;
-import com.google.cloud.bigquery.BigQueryException;
 import com.google.cloud.bigquery.Field;
 import com.google.cloud.bigquery.JobStatistics.QueryStatistics;
 import com.google.cloud.bigquery.JobStatistics.QueryStatistics.StatementType;
@@ -19,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -45,19 +42,6 @@ public final class TopicQuery {
       Pattern.compile("\\bordering_key\\b", Pattern.CASE_INSENSITIVE);
   private static final Pattern ORDER =
       Pattern.compile("\\bORDER\\s+BY\\b", Pattern.CASE_INSENSITIVE);
-
-  private static final Pattern POSITION = Pattern.compile(" at \\[(\\d+:\\d+)]");
-
-  /** Such as "Bad int64 value: 4711", which may be from a payload. */
-  private static final Pattern UNREADABLE_VALUE =
-      Pattern.compile(
-          "((?:Bad|Invalid) (?:\\w+ value|(?:date|time|datetime|timestamp)(?=:| string))"
-              + "|Failed to parse input string).*?(?= at \\[|$)",
-          Pattern.DOTALL);
-
-  /** BigQuery's errors for a query that would succeed over a shorter range. */
-  private static final Pattern TOO_MUCH =
-      Pattern.compile("Response too large|Resources exceeded|(Job|Operation) timed out");
 
   private final String file;
   private final String text;
@@ -159,8 +143,8 @@ public final class TopicQuery {
   }
 
   /** Checks the columns of the query with a dry run, which is free. */
-  public QueryJob dryRun(BigQuery bigQuery, String topic, QueryJobConfiguration.Builder query) {
-    QueryJob job = new QueryJob(bigQuery, topic, query);
+  public QueryJob dryRun(QueryRunner runner, QueryJobConfiguration.Builder query) {
+    QueryJob job = runner.dryRun(file, query);
     assertValid(job.plan());
     return job;
   }
@@ -191,24 +175,5 @@ public final class TopicQuery {
     if (!mistakes.isEmpty()) {
       throw new IllegalArgumentException(file + ": " + String.join("; ", mistakes));
     }
-  }
-
-  /**
-   * One line that names file, line and column, as far as BigQuery does.
-   *
-   * @param readLess what to do if the query asks for more than BigQuery can do at once
-   */
-  public IllegalStateException explain(BigQueryException failure, String readLess) {
-    String message =
-        UNREADABLE_VALUE.matcher(String.valueOf(failure.getMessage())).replaceFirst("$1...");
-    Matcher at = POSITION.matcher(message);
-    String line =
-        at.find()
-            ? "%s:%s: %s".formatted(file, at.group(1), at.replaceFirst(""))
-            : file + ": " + message;
-    return new IllegalStateException(
-        TOO_MUCH.matcher(message).find()
-            ? "%s. %s".formatted(line.replaceFirst("\\.$", ""), readLess)
-            : line);
   }
 }

@@ -3,19 +3,15 @@ package io.twinbox.topictest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.cloud.bigquery.BigQuery;
-import com.google.cloud.bigquery.BigQueryException;
-import com.google.cloud.bigquery.Field;
-import com.google.cloud.bigquery.FieldValue;
-import com.google.cloud.bigquery.FieldValueList;
+import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.QueryParameterValue;
-import com.google.cloud.bigquery.TableResult;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
-import io.twinbox.produce.BigQueryConfiguration;
-import io.twinbox.produce.Pages;
+import io.twinbox.produce.Progress;
+import io.twinbox.produce.QueryJob;
+import io.twinbox.produce.QueryRunner;
 import io.twinbox.produce.TopicQuery;
 import java.io.File;
 import java.io.IOException;
@@ -123,11 +119,7 @@ public final class GivenRows {
     job.setQuery("WITH %s %s".formatted(String.join(", ", with), sql));
     List<Map<String, Object>> events = KNOWN.get(job.build());
     if (events == null) {
-      events =
-          run(
-              BigQueryConfiguration.client(project, settings.getProperty("bigquery.emulator.host")),
-              settings.getProperty("topic.name", ""),
-              job);
+      events = run(new QueryRunner(settings, ""), job);
       KNOWN.put(job.build(), events);
     }
     return events;
@@ -164,28 +156,28 @@ public final class GivenRows {
     return new SqlText(sql, SqlText.Dialect.BIGQUERY);
   }
 
-  private List<Map<String, Object>> run(
-      BigQuery bigQuery, String topic, QueryJobConfiguration.Builder job)
+  private List<Map<String, Object>> run(QueryRunner runner, QueryJobConfiguration.Builder rows)
       throws InterruptedException {
+    QueryJob job = query.dryRun(runner, rows);
     try {
-      TableResult result = query.dryRun(bigQuery, topic, job).run().getQueryResults();
-      List<Map<String, Object>> events = new ArrayList<>();
-      for (FieldValueList row : result.iterateAll()) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        for (Field column : result.getSchema().getFields()) {
-          FieldValue value = row.get(column.getName());
-          event.put(
-              column.getName(),
-              column.getName().equals("payload") ? Pages.payload(column, value) : value.getValue());
-        }
-        events.add(event);
-      }
-      return events;
-    } catch (BigQueryException e) {
+      job.run(warning -> {});
+    } catch (IllegalStateException e) {
       throw e.getMessage().contains("bytes billed")
           ? new IllegalArgumentException("query.sql reads a table that `given` does not have", e)
-          : query.explain(e, "");
+          : e;
     }
+    FieldList columns = job.plan().getSchema().getFields();
+    List<Map<String, Object>> events = new ArrayList<>();
+    job.forEachRow(
+        new Progress(line -> {}),
+        row -> {
+          Map<String, Object> event = new LinkedHashMap<>();
+          for (int i = 0; i < row.length; i++) {
+            event.put(columns.get(i).getName(), row[i]);
+          }
+          events.add(event);
+        });
+    return events;
   }
 
   /** Whether the query filters by this column: without a value, a row would never be found. */

@@ -1,0 +1,88 @@
+package io.twinbox.produce;
+
+import com.google.cloud.bigquery.BigQuery;
+import com.google.cloud.bigquery.BigQueryException;
+import com.google.cloud.bigquery.QueryJobConfiguration;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.env.Environment;
+
+/** Sends a project's queries to BigQuery, and explains its errors without quoting any data. */
+public final class QueryRunner {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
+  private static final int MAX_LABEL_LENGTH = 63;
+  private static final Pattern POSITION = Pattern.compile(" at \\[(\\d+:\\d+)]");
+
+  /** Such as "Bad int64 value: 4711", which may be from a payload. */
+  private static final Pattern UNREADABLE_VALUE =
+      Pattern.compile(
+          "((?:Bad|Invalid) (?:\\w+ value|(?:date|time|datetime|timestamp)(?=:| string))"
+              + "|Failed to parse input string).*?(?= at \\[|$)",
+          Pattern.DOTALL);
+
+  /** BigQuery's errors for a query that would succeed over a shorter range. */
+  private static final Pattern TOO_MUCH =
+      Pattern.compile("Response too large|Resources exceeded|(Job|Operation) timed out");
+
+  private final BigQuery bigQuery;
+  private final String label;
+  private final String readLess;
+
+  /**
+   * @param topic labels the jobs, so that their cost can be found in BigQuery's billing data
+   * @param readLess what to do if a query asks for more than BigQuery can do at once
+   */
+  QueryRunner(BigQuery bigQuery, String topic, String readLess) {
+    this.bigQuery = bigQuery;
+    String label = topic.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "_");
+    this.label = label.substring(0, Math.min(label.length(), MAX_LABEL_LENGTH));
+    this.readLess = readLess;
+  }
+
+  /** Uses the Google Cloud project and the topic of a folder's settings. */
+  public QueryRunner(Environment settings, String readLess) {
+    this(
+        BigQueryConfiguration.client(
+            settings.getRequiredProperty("google.cloud.project"),
+            settings.getRequiredProperty("bigquery.emulator.host")),
+        settings.getProperty("topic.name", ""),
+        readLess);
+  }
+
+  /**
+   * Has BigQuery check a query and estimate its cost, which is free.
+   *
+   * @param file the query's, for errors
+   */
+  public QueryJob dryRun(String file, QueryJobConfiguration.Builder query) {
+    QueryJobConfiguration labelled =
+        query.build().toBuilder()
+            .setJobTimeoutMs(TIMEOUT.toMillis())
+            .setLabels(Map.of("twinbox-topic", label))
+            .build();
+    try {
+      return new QueryJob(bigQuery, labelled, failure -> explain(file, failure));
+    } catch (BigQueryException e) {
+      throw explain(file, e);
+    }
+  }
+
+  /** One line that names file, line and column, as far as BigQuery does. */
+  private IllegalStateException explain(String file, BigQueryException failure) {
+    String message =
+        UNREADABLE_VALUE.matcher(String.valueOf(failure.getMessage())).replaceFirst("$1...");
+    Matcher at = POSITION.matcher(message);
+    String line =
+        at.find()
+            ? "%s:%s: %s".formatted(file, at.group(1), at.replaceFirst(""))
+            : file + ": " + message;
+    return new IllegalStateException(
+        TOO_MUCH.matcher(message).find()
+            ? "%s. %s".formatted(line.replaceFirst("\\.$", ""), readLess)
+            : line);
+  }
+}
