@@ -13,8 +13,14 @@ CREATE TABLE produce_changed (
   payload_hash bytea NOT NULL,
   last_seen_at timestamptz NOT NULL DEFAULT now(),
   times_seen integer NOT NULL DEFAULT 1,
+  -- The row is an open fault while this is distinct from payload_hash.
+  accepted_hash bytea,
+  -- The last values of payload_hash, newest first.
+  earlier_hashes bytea[],
   CONSTRAINT produce_changed_pkey PRIMARY KEY (id)
 );
+CREATE INDEX produce_changed_open ON produce_changed (topic_name) WHERE accepted_hash IS DISTINCT FROM payload_hash;
+CREATE TRIGGER produce_changed_again BEFORE UPDATE ON produce_changed FOR EACH ROW WHEN (old.payload_hash <> new.payload_hash) EXECUTE FUNCTION produce_changed_again();
 
 -- Rows of a query that Pub/Sub would reject, with the reason.
 CREATE TABLE produce_reject (
@@ -743,9 +749,17 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 -- outbox_republish_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint)
 --   Defined in V5.
 
+-- produce_accept_changed(ids uuid[], reason text) RETURNS bigint
+--   Accepts that the changed payloads of these events were not sent. It sends nothing.
+--   Defined in V33.
+
 -- produce_billed_today(topic text, source text) RETURNS bigint
 --   How many bytes the runs of a source may have been billed for since midnight UTC.
 --   Defined in V3.
+
+-- produce_changed_again() RETURNS trigger
+--   Keeps a fault from opening and closing by itself while a key's payloads alternate.
+--   Defined in V33.
 
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Forgets the rejected rows of a source. The audit trail keeps their keys.
