@@ -52,7 +52,7 @@ class TopicsTest {
 
   private static DynamicTest toTest(Result result) {
     return DynamicTest.dynamicTest(
-        result.test(), () -> assertThat(String.join("\n", result.mistakes())).isEmpty());
+        result.test(), () -> assertThat(result).isEqualTo(new Result(result.test(), List.of())));
   }
 
   /** Runs the sample's tests after an edit, and returns what is printed. */
@@ -105,7 +105,7 @@ class TopicsTest {
             "invoices.test.yaml:18: customer_balance {customer_id: C1}: balance is 119 instead of 0,"
                 + " entries is 1 instead of 2",
             "invoices.test.yaml:11: different events have the event_key INV-1, so only the first"
-                + " was sent");
+                + " was sent. Add what tells them apart to the key: a version for a row that changes, or the id of a joined row. Compute a sum from all of its rows, not only those after @since");
   }
 
   @Test

@@ -110,7 +110,7 @@ final class CheckCommand implements Callable<Integer> {
     if (Folders.list(folder, "*.schema.json").isEmpty()) {
       notChecked(folder, "query.sql", "there is no DATASET.TABLE.schema.json");
     } else if (!local.bigQuery().isEmpty()) {
-      new GivenRows(folder).check(TopicSettings.read(folder, local.bigQuery()));
+      new GivenRows(folder, TopicSettings.read(folder, local.bigQuery())).check();
       local.checkRows(folder);
     }
   }

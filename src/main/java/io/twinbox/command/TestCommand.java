@@ -124,6 +124,7 @@ final class TestCommand implements Callable<Integer> {
           out.printf("%-6s  %s%n", result.passed() ? "ok" : "FAILED", result.test());
         }
         result.mistakes().forEach(out::println);
+        result.warnings().forEach(warning -> out.println("warning: " + warning));
       }
     }
     if (report != null) {

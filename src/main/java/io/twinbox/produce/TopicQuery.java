@@ -132,7 +132,7 @@ public final class TopicQuery {
   }
 
   /** Camel's own component would bind a DATE. */
-  private static QueryParameterValue timestamp(Instant time) {
+  public static QueryParameterValue timestamp(Instant time) {
     return QueryParameterValue.timestamp(
         time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000);
   }

@@ -1,11 +1,13 @@
 package io.twinbox.topictest;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.QueryJobConfiguration;
 import com.google.cloud.bigquery.QueryParameterValue;
+import com.google.common.collect.Maps;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
@@ -14,7 +16,6 @@ import io.twinbox.produce.QueryJob;
 import io.twinbox.produce.QueryRunner;
 import io.twinbox.produce.TopicQuery;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -42,16 +43,40 @@ public final class GivenRows {
   private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
 
   /** Caches query results, so that --watch skips BigQuery if only the handler has changed. */
-  private static final Map<QueryJobConfiguration, List<Map<String, Object>>> KNOWN =
-      new ConcurrentHashMap<>();
+  private static final Map<Map.Entry<QueryJobConfiguration, Boolean>, List<Map<String, Object>>>
+      KNOWN = new ConcurrentHashMap<>();
+
+  /** A hidden field of a row, with the value for the times that the test leaves out. */
+  static final String ARRIVAL = "twinbox arrival";
+
+  /**
+   * One execution of the query.
+   *
+   * @param tables the rows of each table in JSON
+   * @param now the current time for the query; null for the real one
+   * @param again whether it repeats another one, whose cached result must not be used
+   */
+  record Reading(
+      Map<String, String> tables, Instant since, Instant until, Instant now, boolean again) {
+
+    static Reading ofAll(Map<String, String> tables) {
+      return new Reading(tables, Instant.EPOCH, Instant.parse("2100-01-01T00:00:00Z"), null, false);
+    }
+
+    Reading again(Instant since, Instant now) {
+      return new Reading(tables, since, until, now, true);
+    }
+  }
 
   private final Path topicDir;
+  private final Environment settings;
   private final TopicQuery query;
 
   /** The conditions that compare columns with @since or @until. */
   private final String timeFilter;
 
-  public GivenRows(Path topicDir) {
+  public GivenRows(Path topicDir, Environment settings) {
+    this.settings = settings;
     this.topicDir = topicDir;
     query = TopicQuery.read(topicDir.resolve("query.sql"));
     timeFilter =
@@ -61,8 +86,26 @@ public final class GivenRows {
             .collect(Collectors.joining(" "));
   }
 
+  /** Returns the tables that have a schema file. */
+  List<String> tables() {
+    return Folders.list(topicDir, "*.schema.json").stream()
+        .map(file -> Folders.name(file).replace(".schema.json", ""))
+        .toList();
+  }
+
+  /** Returns the rows of each table in a part of a test, and rejects unknown columns. */
+  Map<String, List<?>> rows(TestFile file, Object given) {
+    Map<String, List<?>> tables = new LinkedHashMap<>();
+    for (Map.Entry<String, Object> table : file.map(given).entrySet()) {
+      String[] columns = columns(table.getKey()).keySet().toArray(String[]::new);
+      file.list(table.getValue()).forEach(row -> file.map(row, columns));
+      tables.put(table.getKey(), file.list(table.getValue()));
+    }
+    return tables;
+  }
+
   /** Returns the columns of a table as in BigQuery's schema files, by name. */
-  public Map<String, JsonNode> columns(String table) throws IOException {
+  private Map<String, JsonNode> columns(String table) {
     Path file = topicDir.resolve(table + ".schema.json");
     if (!Files.exists(file)) {
       throw new IllegalArgumentException(
@@ -70,19 +113,23 @@ public final class GivenRows {
               .formatted(table, file));
     }
     Map<String, JsonNode> columns = new LinkedHashMap<>();
-    for (JsonNode column : new ObjectMapper().readTree(TopicFile.read(file))) {
-      columns.put(column.path("name").asText(), column);
+    try {
+      for (JsonNode column : new ObjectMapper().readTree(TopicFile.read(file))) {
+        columns.put(column.path("name").asText(), column);
+      }
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(file + ": " + e.getOriginalMessage(), e);
     }
     return columns;
   }
 
-  /**
-   * Returns the events that the query finds, each with the query's columns. Payloads are bytes.
-   *
-   * @param tables the rows of each table in JSON
-   */
-  public List<Map<String, Object>> events(Map<String, String> tables, Environment settings)
-      throws IOException, InterruptedException {
+  /** Whether the query asks for the current time. */
+  boolean usesClock() {
+    return !QueryClock.set(query.asSubquery()).equals(query.asSubquery());
+  }
+
+  /** Returns the events that the query finds, each with the query's columns. Payloads are bytes. */
+  List<Map<String, Object>> events(Reading reading) {
     String project = settings.getProperty("google.cloud.project", "");
     if (project.isBlank()) {
       throw new IllegalArgumentException(
@@ -91,13 +138,17 @@ public final class GivenRows {
     }
     QueryJobConfiguration.Builder job =
         query
-            .rows(Instant.EPOCH, Instant.parse("2100-01-01T00:00:00Z"))
+            .rows(reading.since, reading.until)
             // Fails if the query reads a table that is not given.
             .setMaximumBytesBilled(1L);
     // The query begins on the first line, so that its lines keep their numbers.
     String sql = query.asSubquery().replaceFirst("\\n", "");
+    if (reading.now != null && usesClock()) {
+      sql = QueryClock.set(sql);
+      job.addNamedParameter(QueryClock.PARAMETER, TopicQuery.timestamp(reading.now));
+    }
     List<String> with = new ArrayList<>();
-    for (Map.Entry<String, String> table : tables.entrySet()) {
+    for (Map.Entry<String, String> table : reading.tables.entrySet()) {
       String[] path = table.getKey().split("\\.");
       String name = "`%s`".formatted(path[path.length - 1]);
       String rows = "given_" + with.size();
@@ -117,10 +168,11 @@ public final class GivenRows {
               name);
     }
     job.setQuery("WITH %s %s".formatted(String.join(", ", with), sql));
-    List<Map<String, Object>> events = KNOWN.get(job.build());
+    Map.Entry<QueryJobConfiguration, Boolean> key = Map.entry(job.build(), reading.again);
+    List<Map<String, Object>> events = KNOWN.get(key);
     if (events == null) {
       events = run(new QueryRunner(settings, ""), job);
-      KNOWN.put(job.build(), events);
+      KNOWN.put(key, events);
     }
     return events;
   }
@@ -130,13 +182,9 @@ public final class GivenRows {
    *
    * @throws IllegalArgumentException if it has a mistake
    */
-  public void check(Environment settings) throws IOException, InterruptedException {
-    Map<String, String> tables = new LinkedHashMap<>();
-    for (Path file : Folders.list(topicDir, "*.schema.json")) {
-      tables.put(Folders.name(file).replace(".schema.json", ""), "[]");
-    }
+  public void check() {
     try {
-      events(tables, settings);
+      events(Reading.ofAll(Maps.toMap(tables(), table -> "[]")));
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new IllegalArgumentException(topicDir + File.separator + e.getMessage(), e);
     }
@@ -156,8 +204,7 @@ public final class GivenRows {
     return new SqlText(sql, SqlText.Dialect.BIGQUERY);
   }
 
-  private List<Map<String, Object>> run(QueryRunner runner, QueryJobConfiguration.Builder rows)
-      throws InterruptedException {
+  private List<Map<String, Object>> run(QueryRunner runner, QueryJobConfiguration.Builder rows) {
     QueryJob job = query.dryRun(runner, rows);
     try {
       job.run(warning -> {});
@@ -165,6 +212,9 @@ public final class GivenRows {
       throw e.getMessage().contains("bytes billed")
           ? new IllegalArgumentException("query.sql reads a table that `given` does not have", e)
           : e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The test was interrupted", e);
     }
     FieldList columns = job.plan().getSchema().getFields();
     List<Map<String, Object>> events = new ArrayList<>();
@@ -228,7 +278,10 @@ public final class GivenRows {
           case "STRING", "BYTES" -> "''";
           case "BOOL" -> "FALSE";
           case "DATE", "DATETIME", "TIME", "TIMESTAMP" ->
-              "TIMESTAMP_ADD(TIMESTAMP '2026-01-01 00:00:00+00', INTERVAL line MINUTE)";
+              "IFNULL(TIMESTAMP(JSON_VALUE(given, '$.\"%s\"')), %s)"
+                  .formatted(
+                      ARRIVAL,
+                      "TIMESTAMP_ADD(TIMESTAMP '2026-01-01 00:00:00+00', INTERVAL line MINUTE)");
           default -> "0";
         };
     return "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);

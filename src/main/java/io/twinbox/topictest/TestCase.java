@@ -7,8 +7,11 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.request.BodyEncoder;
+import io.twinbox.topictest.GivenRows.Reading;
 import io.twinbox.topictest.TestedCall.Request;
+import io.twinbox.topictest.TopicTests.Result;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,8 +44,6 @@ final class TestCase {
   private static final Pattern LOCATION =
       Pattern.compile(".*?" + REJECTED + "((\\S+ in )?\\S+:\\d+: )*");
 
-  private static final String REPEATED_KEY =
-      "different events have the event_key %s, so only the first was sent";
   private static final String DUPLICATE =
       "an event was skipped, because another one has its key %s (twinbox.consume.key)";
   private static final String DEPENDS_ON_ORDER =
@@ -54,6 +55,10 @@ final class TestCase {
   private final String topic;
   private HandlerRunner handler;
   private Sandbox database;
+  private final KeyFaults faults;
+
+  /** Null if the test has none. */
+  private Runs runs;
 
   /** The events that the topic's query finds. */
   private final FutureTask<List<Map<String, Object>>> found;
@@ -72,12 +77,22 @@ final class TestCase {
 
   TestCase(TestFile file, Object part, Environment settings) {
     this.file = file;
+    faults = new KeyFaults(file);
     // A consumer does not have to name its topic.
     String name = settings.getRequiredProperty("topic.name");
     topic = name.isBlank() ? "unnamed" : name;
     test =
         file.map(
-            part, "name", "given", "events", "before", "expect", "error", "request", "response");
+            part,
+            "name",
+            "given",
+            "runs",
+            "events",
+            "before",
+            "expect",
+            "error",
+            "request",
+            "response");
     if (!test.containsKey("name")) {
       throw file.mistake(part, "this test has no `name`");
     }
@@ -86,28 +101,40 @@ final class TestCase {
     new Thread(found, "given").start();
   }
 
-  String name() {
-    return String.valueOf(test.get("name"));
-  }
-
-  private List<Map<String, Object>> find(Environment settings) throws Exception {
-    if (!test.containsKey("given")) {
+  private List<Map<String, Object>> find(Environment settings) {
+    Path folder = Folders.withQuery(TopicSettings.folder(settings));
+    if (test.containsKey("runs")) {
+      runs = new Runs(file, test, folder, topic, settings);
+    }
+    if (runs != null || !test.containsKey("given")) {
       return List.of();
     }
-    GivenRows query = new GivenRows(Folders.withQuery(TopicSettings.folder(settings)));
-    Map<String, String> tables = new LinkedHashMap<>();
-    for (Map.Entry<String, Object> table : file.map(test.get("given")).entrySet()) {
-      String[] columns = query.columns(table.getKey()).keySet().toArray(String[]::new);
-      file.list(table.getValue()).forEach(row -> file.map(row, columns));
-      tables.put(table.getKey(), Rows.text(table.getValue()));
+    GivenRows query = new GivenRows(folder, settings);
+    Reading all =
+        Reading.ofAll(Maps.transformValues(query.rows(file, test.get("given")), Rows::text));
+    List<Map<String, Object>> events = query.events(all);
+    faults.readNewestAgain(test, events, query, all);
+    return events;
+  }
+
+  Result run(HandlerRunner handler) throws InterruptedException {
+    this.handler = handler;
+    database = handler.database;
+    String name = String.valueOf(test.get("name"));
+    List<String> mistakes = new ArrayList<>(mistakes());
+    if (mistakes.isEmpty() && runs == null) {
+      return new Result(name, mistakes, faults.all());
     }
-    return query.events(tables, settings);
+    boolean differs = !mistakes.isEmpty();
+    mistakes.addAll(faults.all());
+    if (differs && runs != null) {
+      mistakes.addAll(runs.log());
+    }
+    return new Result(name, mistakes);
   }
 
   /** Returns what is wrong, a line for each mistake. */
-  List<String> run(HandlerRunner handler) throws InterruptedException {
-    this.handler = handler;
-    database = handler.database;
+  private List<String> mistakes() throws InterruptedException {
     try {
       List<Map<String, Object>> events = found.get();
       List<String> mistakes = database.undo(() -> run(events));
@@ -116,7 +143,7 @@ final class TestCase {
       return List.of(e.getCause().getMessage());
     } catch (DataAccessException e) {
       return List.of(file.at(current, SqlOperations.message(e)));
-    } catch (IllegalArgumentException | StartupException e) {
+    } catch (IllegalArgumentException | IllegalStateException | StartupException e) {
       return List.of(e.getMessage());
     }
   }
@@ -124,7 +151,12 @@ final class TestCase {
   private List<String> run(List<Map<String, Object>> found) {
     file.map(test.get("before"))
         .forEach((table, rows) -> file.list(rows).forEach(row -> ask("insert_row", table, row)));
+    if (runs != null) {
+      current = test.get("runs");
+      runs.produce(database, faults);
+    }
     found.forEach(event -> put(event, test));
+    faults.findChanged(database, test, KeyFaults.OF_QUERY);
     for (Object part : file.list(test.get("events"))) {
       Map<String, Object> event =
           file.map(
@@ -139,9 +171,11 @@ final class TestCase {
               "response");
       put(event, event);
     }
+    faults.findChanged(database, test, KeyFaults.OF_TEST);
     List<Map<String, Object>> events =
         database.jdbc.queryForList(TAKE_EVENTS, Map.of("topic", topic));
     for (Map<String, Object> event : events) {
+      sources.putIfAbsent((String) event.get("id"), test);
       if (sources.get(event.get("id")).get("message_id") != null) {
         event.put("message_id", Rows.text(sources.get(event.get("id")).get("message_id")));
       }
@@ -152,11 +186,6 @@ final class TestCase {
       mistakes = database.undo(() -> check(events));
       if (!mistakes.isEmpty()) {
         mistakes.add(0, file.at(test, DEPENDS_ON_ORDER));
-      }
-    } else if (!mistakes.isEmpty()) {
-      // As produce lists them: an event with a known key and another payload is not sent.
-      for (String key : database.strings("SELECT event_key FROM produce_changed", Map.of())) {
-        mistakes.add(file.at(test, REPEATED_KEY.formatted(key)));
       }
     }
     return mistakes;
@@ -171,7 +200,7 @@ final class TestCase {
       return List.of(
           file.at(test, "this test expects nothing. Add `expect`, `error` or `request`"));
     }
-    if (events.isEmpty() && file.map(test.get("given")).isEmpty()) {
+    if (events.isEmpty() && runs == null && file.map(test.get("given")).isEmpty()) {
       return List.of(file.at(test, "this test has no events. Add `given` or `events`"));
     }
     return List.of();
@@ -204,6 +233,7 @@ final class TestCase {
       mistakes.clear();
       wrongRequests.clear();
     } while (waiting.removeIf(event -> isApplied(event, mistakes, wrongRequests)));
+    faults.findChanged(database, test, KeyFaults.OF_HANDLER);
     if (test.containsKey("error")) {
       String error = Objects.toString(test.get("error"), "");
       if (error.isBlank()) {

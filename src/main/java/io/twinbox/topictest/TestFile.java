@@ -52,7 +52,7 @@ final class TestFile extends StandardConstructor {
   /** A list item that begins like a test, and later an expectation. */
   private static final Pattern TESTS =
       Pattern.compile(
-          "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
+          "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|runs|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
 
   private static final String WOULD_NOT_RUN =
       "these tests would not run. Name the file NAME.test.yaml, and keep it in the consumer's folder";

@@ -19,8 +19,13 @@ public final class TopicTests {
 
   /**
    * @param mistakes a line for each; none if the test passes
+   * @param warnings faults that do not fail a test without `runs`
    */
-  public record Result(String test, List<String> mistakes) {
+  public record Result(String test, List<String> mistakes, List<String> warnings) {
+
+    public Result(String test, List<String> mistakes) {
+      this(test, mistakes, List.of());
+    }
 
     public boolean passed() {
       return mistakes.isEmpty();
@@ -48,7 +53,7 @@ public final class TopicTests {
       Tables.createAll(database, topicDir);
       try (HandlerRunner handler = new HandlerRunner(topicDir, settings, database)) {
         for (TestCase test : tests) {
-          results.add(new Result(test.name(), test.run(handler)));
+          results.add(test.run(handler));
         }
       }
     }

@@ -50,8 +50,8 @@ class GivenRowsTest {
 
   private List<String> payloads(String query, Map<String, String> tables) throws Exception {
     Files.writeString(topic.resolve("query.sql"), query);
-    return new GivenRows(topic)
-        .events(tables, settings).stream()
+    return new GivenRows(topic, settings)
+        .events(GivenRows.Reading.ofAll(tables)).stream()
             .map(event -> new String((byte[]) event.get("payload"), ISO_8859_1))
             .toList();
   }
