@@ -5,6 +5,7 @@
 #
 # Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), DRY_RUN=1 to only print the
 # commands, and ORDERED=1 to deliver messages with an ordering key in order, which can only be chosen for a new subscription.
+# RECONCILE=1 adds the account of the nightly reconcile, which reads DATASET.
 set -euo pipefail
 
 : "${PROJECT:?}" "${TOPIC:?}" "${INSTANCE:?}"
@@ -19,6 +20,11 @@ exec </dev/null
 # Service accounts are named after the topic (invoices-dispatch), and Google allows them 30 characters.
 [[ $TOPIC =~ ^[a-z][a-z0-9-]{2,20}$ ]] || {
   echo "TOPIC must have 3 to 21 lower-case letters, digits and hyphens, and start with a letter: $TOPIC" >&2
+  exit 1
+}
+
+[[ -z ${RECONCILE:-} || -n ${DATASET:-} ]] || {
+  echo "RECONCILE needs the DATASET that the totals read" >&2
   exit 1
 }
 
@@ -53,7 +59,7 @@ run gcloud services enable {cloudresourcemanager,iam,iamcredentials,monitoring,p
   ${DATASET:+bigquery.googleapis.com}
 
 # Each process has an account of its own, in Google Cloud and in the database. They come first, so that they are ready sooner.
-processes=(produce dispatch consume maintain migrate)
+processes=(produce dispatch consume maintain migrate ${RECONCILE:+recon})
 for process in "${processes[@]}"; do
   create gcloud iam service-accounts create "$TOPIC-$process" --display-name="Twinbox $TOPIC: $process"
 done
@@ -100,12 +106,12 @@ if [[ -n $SUBSCRIPTION ]]; then
 fi
 
 # maintain needs BigQuery for reconcile.
-for process in ${DATASET:+produce maintain}; do
+for process in ${DATASET:+produce maintain} ${RECONCILE:+recon}; do
   retry run gcloud projects add-iam-policy-binding "$PROJECT" --role=roles/bigquery.jobUser --member="serviceAccount:$(account "$process")" \
     --condition=None --format=none
   retry run bq query --project_id="$PROJECT" --use_legacy_sql=false \
     "GRANT \`roles/bigquery.dataViewer\` ON SCHEMA \`$PROJECT\`.\`$DATASET\` TO 'serviceAccount:$(account "$process")'"
 done
 
-[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce and $TOPIC-maintain (docs/query.md)"
+[[ -z ${DATASET:-} ]] || echo "Tables with row-level security also need a policy for $TOPIC-produce${RECONCILE:+, $TOPIC-recon} and $TOPIC-maintain (docs/query.md)"
 echo "Next: the database roles (docs/deploy-variants.md)"

@@ -2,14 +2,17 @@
 
 locals {
   identity_pool = "${var.project}.svc.id.goog"
+  reconciled    = { for name, consumer in var.consumers : name => consumer if length(consumer.reconcile_datasets) > 0 }
 
-  # The route set of each account. A folder that is both a topic and its consumer has one maintain.
+  # The process of each account. A folder that is both a topic and its consumer has one maintain.
   processes = merge(
     { "${var.migrate_with}-migrate" = "migrate" },
     { for name, topic in var.topics : "${name}-produce" => "produce" if length(topic.datasets) > 0 },
     { for name in keys(var.topics) : "${name}-dispatch" => "dispatch" },
     { for name in keys(var.consumers) : "${name}-consume" => "consume" },
     { for name in keys(merge(var.topics, var.consumers)) : "${name}-maintain" => "maintain" },
+    # With -reconcile, the name could exceed Google's 30 characters.
+    { for name in keys(local.reconciled) : "${name}-recon" => "reconcile" },
   )
 }
 

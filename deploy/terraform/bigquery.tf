@@ -1,10 +1,18 @@
-# produce runs a topic's query, and so does the command reconcile in maintain.
+# produce runs a topic's query. The command reconcile runs it too, and a consumer's totals: in maintain, and every night as recon.
 
 locals {
+  reads = concat(
+    [for name, topic in var.topics : setproduct(["${name}-produce", "${name}-maintain"], topic.datasets)],
+    [
+      # A folder that is both a topic and its consumer has the query, too.
+      for name, consumer in local.reconciled :
+      setproduct(["${name}-recon", "${name}-maintain"], setunion(consumer.reconcile_datasets, try(var.topics[name].datasets, [])))
+    ],
+  )
+
   dataset_readers = merge([
-    for name, topic in var.topics : {
-      for pair in setproduct(["${name}-produce", "${name}-maintain"], topic.datasets) :
-      "${pair[0]} ${pair[1]}" => { account = pair[0], path = split(".", pair[1]) }
+    for pairs in local.reads : {
+      for pair in pairs : "${pair[0]} ${pair[1]}" => { account = pair[0], path = split(".", pair[1]) }
     }
   ]...)
 }

@@ -57,6 +57,8 @@ variable "consumers" {
     # Pub/Sub cannot change these two later.
     ordered = optional(bool, true)
     filter  = optional(string)
+    # What its *.totals.bigquery.sql read, each as DATASET or PROJECT.DATASET. Without any, it has no nightly reconcile.
+    reconcile_datasets = optional(set(string), [])
   }))
   default = {}
 

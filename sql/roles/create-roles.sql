@@ -1,11 +1,12 @@
--- Creates the Twinbox roles of this server. An administrator runs it once, before the first migration:
+-- Creates the Twinbox roles of this server. An administrator runs it before the first migration, and again to add a role that is new:
 --   psql "$ADMIN_URL" -v ON_ERROR_STOP=1 -f sql/roles/create-roles.sql
 -- The roles cannot log in. Give each process a user of its own that is a member of one role (docs/deploy.md).
 DO $$
 DECLARE
   role_name text;
 BEGIN
-  FOREACH role_name IN ARRAY ARRAY['twinbox_emit', 'twinbox_produce', 'twinbox_dispatch', 'twinbox_consume', 'twinbox_maintain', 'twinbox_read']
+  FOREACH role_name IN ARRAY ARRAY['twinbox_emit', 'twinbox_produce', 'twinbox_dispatch', 'twinbox_consume', 'twinbox_maintain', 'twinbox_read',
+                                   'twinbox_reconcile']
   LOOP
     IF to_regrole(role_name) IS NULL THEN
       EXECUTE format('CREATE ROLE %I NOLOGIN', role_name);

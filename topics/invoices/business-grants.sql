@@ -4,3 +4,12 @@ GRANT INSERT ON ledger_entry TO :"consumer";
 GRANT SELECT, INSERT, UPDATE ON customer_balance TO :"consumer";
 GRANT SELECT ON ledger_entry, customer_balance TO twinbox_maintain;
 GRANT UPDATE ON customer_balance TO twinbox_maintain;
+
+-- The nightly reconcile, whose role is optional.
+DO $$
+BEGIN
+  IF to_regrole('twinbox_reconcile') IS NOT NULL THEN
+    GRANT SELECT ON ledger_entry, customer_balance TO twinbox_reconcile;
+  END IF;
+END
+$$;

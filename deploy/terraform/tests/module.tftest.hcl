@@ -60,6 +60,35 @@ run "only_produce_and_maintain_read_the_datasets" {
   }
 }
 
+run "the_nightly_reconcile_reads_its_datasets_and_those_of_a_query_in_its_folder" {
+  command = plan
+
+  variables {
+    consumers = {
+      invoices              = { topic = "invoices", reconcile_datasets = ["billing", "usage"] }
+      invoices-general-book = { topic = "invoices", reconcile_datasets = ["other-project.books"] }
+      invoices-mail         = { topic = "invoices" }
+    }
+  }
+
+  assert {
+    condition = [for reader in keys(google_bigquery_dataset_access.reader) : reader if !strcontains(reader, "-produce ")] == [
+      "invoices-general-book-maintain other-project.books", "invoices-general-book-recon other-project.books",
+      "invoices-maintain billing", "invoices-maintain other-project.prices", "invoices-maintain usage",
+      "invoices-recon billing", "invoices-recon other-project.prices", "invoices-recon usage",
+    ]
+    error_message = "Other readers."
+  }
+  assert {
+    condition     = [for name in keys(google_service_account.process) : name if endswith(name, "-recon")] == ["invoices-general-book-recon", "invoices-recon"]
+    error_message = "Other accounts."
+  }
+  assert {
+    condition     = strcontains(output.grants, "GRANT twinbox_reconcile TO \"invoices-recon@my-project.iam\";")
+    error_message = "Other grants."
+  }
+}
+
 run "keda_reads_cloud_monitoring" {
   command = plan
 

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 final class DeploymentCheck {
 
   private static final String OVERLAY = "kustomization.yaml";
+  private static final String NOT_EMPTY = " *=(?! *\\[\\s*])";
   private static final Pattern PREFIX = Pattern.compile("(?m)^namePrefix: *['\"]?([\\w-]+)-");
 
   private final Path folder;
@@ -51,6 +52,9 @@ final class DeploymentCheck {
                             .formatted(process)));
               }
             });
+    if (reconciles()) {
+      checkReconcile(warnings);
+    }
     Path settings = folder.resolve("topic.properties");
     if (overlay.contains("components/scale-")
         && has(code(settings), "^(topic|subscription)\\.name(?!=\\S)")) {
@@ -59,6 +63,24 @@ final class DeploymentCheck {
               settings,
               "kustomize would give KEDA a wrong topic.name or subscription.name",
               "Write them as name=value, without spaces."));
+    }
+  }
+
+  private void checkReconcile(Consumer<Finding> warnings) {
+    if (Folders.list(folder, "*.totals.{bigquery,postgres}.sql").isEmpty()) {
+      mistakes.add(
+          finding(
+              folder.resolve(OVERLAY),
+              "The nightly reconcile has no amounts to compare",
+              "Add NAME.totals.bigquery.sql and NAME.totals.postgres.sql to this folder, or remove components/reconcile."));
+    }
+    Path grants = folder.resolve("business-grants.sql");
+    if (Files.exists(grants) && !TopicFile.read(grants).contains("twinbox_reconcile")) {
+      warnings.accept(
+          finding(
+              grants,
+              "The nightly reconcile may not read the consumer's tables",
+              "Grant SELECT on those that the totals read to twinbox_reconcile and twinbox_maintain."));
     }
   }
 
@@ -95,15 +117,25 @@ final class DeploymentCheck {
     String terraform = code(file);
     String entry = "(?<![\\w-])\"?" + Pattern.quote(name) + "\"? *= *\\{";
     String subscription = TopicSettings.read(folder, Map.of()).getProperty("subscription.name");
+    boolean hasAccount = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
     String missing = null;
     if (!has(terraform, entry)) {
       missing = "a topic or consumer with the key " + name;
-    } else if (runs("produce") && !has(terraform, entry + "[^}]*datasets *=(?! *\\[\\s*])")) {
+    } else if (runs("produce") && !has(terraform, entry + "[^}]*\\bdatasets" + NOT_EMPTY)) {
       missing = "the datasets that the query of %s reads".formatted(name);
     } else if (runs("consume")
         && !name.equals(subscription)
         && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
       missing = "subscription = \"%s\" for %s".formatted(subscription, name);
+    } else if (reconciles() && !hasAccount) {
+      missing = "reconcile_datasets for %s, the datasets that its totals read".formatted(name);
+    }
+    if (hasAccount && !reconciles()) {
+      warnings.accept(
+          finding(
+              folder.resolve(OVERLAY),
+              "No job here runs reconcile, although main.tf has reconcile_datasets for " + name,
+              "Add components/reconcile to components, unless it runs elsewhere."));
     }
     if (missing != null && Files.exists(file)) {
       warnings.accept(finding(file, "It seems to lack " + missing, "Add that."));
@@ -112,6 +144,10 @@ final class DeploymentCheck {
 
   private boolean runs(String process) {
     return overlay.contains("k8s/processes/" + process);
+  }
+
+  private boolean reconciles() {
+    return overlay.contains("components/reconcile");
   }
 
   private String from(Path deploy) {

@@ -101,6 +101,46 @@ class ManifestsTest {
   }
 
   @Test
+  void oneLineAddsTheNightlyReconcileToACopiedOverlay(@TempDir Path folder) throws IOException {
+    Path overlay = copyWithOverlay(Path.of("src/test/resources/released/f522c4a-overlay"), folder);
+    ShopCopy.edit(
+        overlay.resolve("kustomization.yaml"),
+        "components:\n",
+        "components:\n  - ../../components/reconcile\n");
+
+    Rendered rendered = Rendered.from(overlay);
+
+    JsonNode job = rendered.pods().get("invoices-reconcile");
+    JsonNode produce = rendered.pods().get("invoices-produce");
+    for (String field :
+        List.of(
+            "/automountServiceAccountToken",
+            "/securityContext",
+            "/initContainers",
+            "/volumes",
+            "/restartPolicy",
+            "/containers/0/image",
+            "/containers/0/securityContext")) {
+      assertThat(job.at(field)).as(field).isEqualTo(produce.at(field));
+    }
+    assertThat(job.toString()).doesNotContain("twinbox-login", "/actuator/health");
+    assertThat(job.get("serviceAccountName").asText()).isEqualTo("invoices-recon");
+    assertThat(rendered.get("ServiceAccount", "invoices-recon").toString())
+        .contains("\"invoices-recon@my-project.iam.gserviceaccount.com\"");
+    assertThat(rendered.environment(job))
+        .containsEntry("TWINBOX_ROUTES", "recon")
+        .containsEntry(
+            "SPRING_DATASOURCE_USERNAME",
+            "${topic.name}-${twinbox.routes}@${google.cloud.project}.iam");
+    assertThat(rendered.environment(rendered.pods().get("invoices-maintain")))
+        .containsEntry("TWINBOX_RECONCILE_SCHEDULED", "true");
+    assertThat(rendered.get("CronJob", "invoices-reconcile").findValue("podFailurePolicy"))
+        .asString()
+        .as("A run that has found a difference is not repeated")
+        .contains("FailJob", "[1,");
+  }
+
+  @Test
   void theProjectIsNamedInOnePlace() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("k8s"))) {
       assertThat(files.filter(Files::isRegularFile).filter(ManifestsTest::namesTheProject))

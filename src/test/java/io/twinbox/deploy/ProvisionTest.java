@@ -71,7 +71,7 @@ class ProvisionTest {
 
   @Test
   void aTopicNeedsNoSubscriptionYet() throws Exception {
-    assertThat(provision(0, "")).as(this::output).isZero();
+    assertThat(provision(0, Map.of("SUBSCRIPTION", ""))).as(this::output).isZero();
 
     assertThat(Files.readAllLines(folder.resolve("done")))
         .contains("pubsub topics create invoices")
@@ -79,6 +79,23 @@ class ProvisionTest {
         .singleElement()
         .asString()
         .contains("invoices-dead-kept");
+  }
+
+  @Test
+  void theAccountOfTheNightlyReconcileOnlyLogsInAndQueries() throws Exception {
+    assertThat(provision(0, Map.of("RECONCILE", "1"))).as(this::output).isZero();
+
+    assertThat(Files.readAllLines(folder.resolve("done")))
+        .filteredOn(line -> line.contains("invoices-recon") && line.contains("roles/"))
+        .extracting(line -> line.replaceAll(".*roles/([\\w.]+).*", "$1"))
+        .containsExactly(
+            "iam.workloadIdentityUser",
+            "cloudsql.client",
+            "cloudsql.instanceUser",
+            "bigquery.jobUser",
+            "bigquery.dataViewer");
+    assertThat(provision(0, Map.of("RECONCILE", "1", "DATASET", ""))).isEqualTo(1);
+    assertThat(output()).startsWith("RECONCILE needs the DATASET");
   }
 
   @Test
@@ -94,10 +111,11 @@ class ProvisionTest {
   }
 
   private int provision(int delay) throws IOException, InterruptedException {
-    return provision(delay, "invoices-ledger");
+    return provision(delay, Map.of());
   }
 
-  private int provision(int delay, String subscription) throws IOException, InterruptedException {
+  private int provision(int delay, Map<String, String> others)
+      throws IOException, InterruptedException {
     ProcessBuilder script =
         new ProcessBuilder(Path.of("deploy/provision.sh").toAbsolutePath().toString())
             .directory(folder.toFile())
@@ -112,9 +130,10 @@ class ProvisionTest {
                 "DELAY", String.valueOf(delay),
                 "PROJECT", "my-project",
                 "TOPIC", "invoices",
-                "SUBSCRIPTION", subscription,
+                "SUBSCRIPTION", "invoices-ledger",
                 "INSTANCE", "twinbox",
                 "DATASET", "billing"));
+    script.environment().putAll(others);
     return script.start().waitFor();
   }
 

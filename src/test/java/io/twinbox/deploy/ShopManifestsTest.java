@@ -105,7 +105,10 @@ class ShopManifestsTest {
   void terraformCreatesAndBindsWhatThePodsUseAndNothingElse(@TempDir Path folder)
       throws IOException {
     Path deploy = ShopCopy.in(folder);
+    ShopCopy.addReconcileJob(deploy);
+    ShopCopy.addReconcileAccount(deploy);
     Plan plan = Plan.of(deploy);
+    Rendered shop = Rendered.from(deploy);
     assertThat(deploy.resolve("environment.properties")).hasContent(plan.output("environment"));
 
     List<String> accounts = new ArrayList<>();
@@ -132,9 +135,9 @@ class ShopManifestsTest {
           .isEqualTo(user + ".gserviceaccount.com");
       users.add(user);
       String routes = variables.getOrDefault("TWINBOX_ROUTES", "");
+      String role = routes.equals("recon") ? "twinbox_reconcile" : "twinbox_" + routes;
       grants.add(
-          "GRANT %s TO \"%s\";"
-              .formatted(routes.isEmpty() ? "ALL ON SCHEMA public" : "twinbox_" + routes, user));
+          "GRANT %s TO \"%s\";".formatted(routes.isEmpty() ? "ALL ON SCHEMA public" : role, user));
 
       Properties settings = new Properties();
       settings.load(new StringReader(shop.files(pod).get("topic.properties")));
@@ -149,6 +152,8 @@ class ShopManifestsTest {
       } else if (routes.equals("consume")) {
         rights.add(subscription + " roles/pubsub.subscriber" + member);
         subscriptions.add(subscription + " " + topic);
+      } else if (routes.equals("recon") || variables.containsKey("TWINBOX_RECONCILE_SCHEDULED")) {
+        rights.add("my-project roles/bigquery.jobUser" + member);
       }
     }
 

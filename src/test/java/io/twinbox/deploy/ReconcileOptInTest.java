@@ -1,0 +1,61 @@
+package io.twinbox.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.dev.TwinboxDev;
+import io.twinbox.errors.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What check says while a consumer opts in to the nightly reconcile. */
+class ReconcileOptInTest {
+
+  private Path deploy;
+  private Path billing;
+
+  @BeforeEach
+  void copyTheShop(@TempDir Path folder) throws IOException {
+    deploy = ShopCopy.in(folder);
+    billing = deploy.resolveSibling("topics/orders/billing");
+  }
+
+  @Test
+  void aJobIsReportedUntilItHasTotalsRightsAndAnAccount() throws IOException {
+    ShopCopy.addReconcileJob(deploy);
+    assertThat(check())
+        .containsExactly(
+            "The nightly reconcile may not read the consumer's tables",
+            "It seems to lack reconcile_datasets for orders-billing, the datasets that its totals read",
+            "The nightly reconcile has no amounts to compare");
+
+    ShopCopy.addReconcileAccount(deploy);
+    Files.createFile(billing.resolve("paid.totals.bigquery.sql"));
+    Files.createFile(billing.resolve("paid.totals.postgres.sql"));
+    Files.writeString(
+        billing.resolve("business-grants.sql"),
+        "GRANT SELECT ON payment TO twinbox_maintain, twinbox_reconcile;",
+        StandardOpenOption.APPEND);
+    assertThat(check()).isEmpty();
+  }
+
+  @Test
+  void anAccountWithoutAJobIsReported() throws IOException {
+    ShopCopy.addReconcileAccount(deploy);
+
+    assertThat(check()).singleElement().asString().startsWith("No job here runs reconcile");
+  }
+
+  /** Returns the warnings, and then the mistakes. */
+  private List<String> check() {
+    List<Finding> findings = new ArrayList<>();
+    findings.addAll(new TwinboxDev().checkDeployment(billing, findings::add));
+    return findings.stream().map(Finding::problem).toList();
+  }
+}
