@@ -51,8 +51,8 @@ final class KeyFaults {
 
   private final TestFile file;
 
-  /** The payload that was sent for each key. */
-  private final Map<Key, ByteBuffer> sent = new HashMap<>();
+  /** What the runs have read for each key. The outbox reports those with several payloads. */
+  private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
   private final Set<String> reportedKeys = new HashSet<>();
 
@@ -102,11 +102,15 @@ final class KeyFaults {
    * @param next what the next run would read
    */
   void readAgain(Object part, List<Map<String, Object>> rows, GivenRows query, Reading next) {
-    payloads(rows).forEach(sent::putIfAbsent);
+    for (Map<String, Object> row : rows) {
+      byKey(List.of(row))
+          .forEach(
+              (key, payload) -> payloads.computeIfAbsent(key, k -> new HashSet<>()).add(payload));
+    }
     if (rows.isEmpty() || faults.containsKey(NEW_KEY)) {
       return;
     }
-    Map<Key, ByteBuffer> again = payloads(query.events(next.again(next.since(), next.now())));
+    Map<Key, ByteBuffer> again = byKey(query.events(next.again(next.since(), next.now())));
     again.forEach((key, payload) -> compare(part, "", key, payload, true));
     if (!query.usesClock() || faults.containsKey(NEW_KEY)) {
       return;
@@ -116,7 +120,7 @@ final class KeyFaults {
     Instant now = next.now() == null ? Instant.now() : next.now();
     Instant endOfMinute = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).minusNanos(1000);
     for (Instant time : List.of(endOfMinute, now.plus(NEXT_DAY))) {
-      Map<Key, ByteBuffer> later = payloads(query.events(next.again(next.since(), time)));
+      Map<Key, ByteBuffer> later = byKey(query.events(next.again(next.since(), time)));
       Map<Key, ByteBuffer> gone = new HashMap<>(again);
       gone.keySet().removeAll(later.keySet());
       later.forEach(
@@ -129,17 +133,17 @@ final class KeyFaults {
   }
 
   private void compare(Object part, String when, Key key, ByteBuffer payload, boolean mustBeKnown) {
-    if (!sent.containsKey(key)) {
+    if (!payloads.containsKey(key)) {
       if (mustBeKnown && !faults.containsKey(NEW_KEY)) {
         add(NEW_KEY, file.at(part, NEW_KEY.formatted(when, key.eventKey)));
       }
-    } else if (!sent.get(key).equals(payload) && reportedKeys.add((String) key.eventKey)) {
+    } else if (!payloads.get(key).contains(payload) && reportedKeys.add((String) key.eventKey)) {
       add(NEW_PAYLOAD, file.at(part, NEW_PAYLOAD.formatted(when, key.eventKey)));
     }
   }
 
   /** Returns the first payload of each key. */
-  private static Map<Key, ByteBuffer> payloads(List<Map<String, Object>> rows) {
+  private static Map<Key, ByteBuffer> byKey(List<Map<String, Object>> rows) {
     Map<Key, ByteBuffer> payloads = new LinkedHashMap<>();
     for (Map<String, Object> row : rows) {
       if (row.get("event_key") != null && row.get("payload") instanceof byte[] payload) {
