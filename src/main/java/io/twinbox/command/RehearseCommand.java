@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
           + " differently from the one in TWINBOX_TOPIC_DIR.",
       "Each effect is rolled back at once."
     },
-    footer = "Exits with 0 if there is no difference, otherwise with 1.")
+    footer =
+        "Exits with 0 if there is no difference, with 1 if there is one, and with 4 if no event could be compared.")
 final class RehearseCommand implements Callable<Integer> {
 
   private final Environment environment;
@@ -41,13 +42,17 @@ final class RehearseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    return Rehearsal.run(
+    Rehearsal.Verdict verdict =
+        Rehearsal.run(
             TopicSettings.folder(environment),
             folder,
             new Databases(environment).primary(),
             last,
-            spec.commandLine().getOut()::println)
-        ? 1
-        : 0;
+            spec.commandLine().getOut()::println);
+    return switch (verdict) {
+      case SAME -> 0;
+      case DIFFERENT -> 1;
+      case NOTHING_SHOWN -> 4;
+    };
   }
 }

@@ -30,6 +30,13 @@ public final class Rehearsal {
   private static final int EXAMPLES = 3;
   private static final String PASSES = "is no longer rejected: ";
 
+  /** What a rehearsal has found out about the edited handler. */
+  public enum Verdict {
+    SAME,
+    DIFFERENT,
+    NOTHING_SHOWN
+  }
+
   private final HandlerRunner today;
   private final HandlerRunner edited;
 
@@ -51,8 +58,8 @@ public final class Rehearsal {
     this.edited = edited;
   }
 
-  /** Prints the differences, and returns whether there are any. */
-  public static boolean run(
+  /** Prints the differences. */
+  public static Verdict run(
       Path todaysFolder, Path editedFolder, DataSource server, int last, Consumer<String> out)
       throws Exception {
     ConfigurableEnvironment settings = TopicSettings.read(todaysFolder, Map.of());
@@ -85,10 +92,22 @@ public final class Rehearsal {
         out.accept("%d more events are no longer rejected".formatted(fixed - EXAMPLES));
       }
       int compared = events.size() - rehearsal.skipped.values().stream().mapToInt(List::size).sum();
-      out.accept("%d of %d events have another effect".formatted(different, compared));
+      out.accept(summary(different, compared, events.size()));
       print(rehearsal.skipped, out);
-      return different > 0;
+      return compared == 0
+          ? Verdict.NOTHING_SHOWN
+          : different > 0 ? Verdict.DIFFERENT : Verdict.SAME;
     }
+  }
+
+  private static String summary(int different, int compared, int events) {
+    if (events == 0) {
+      return "Nothing was shown: this database has no events to compare. Check topic.name and twinbox.consumer, or write a test";
+    }
+    return compared == 0
+        ? "Nothing was shown: none of the %d events could be compared. Rehearse other events with --last, or write a test"
+            .formatted(events)
+        : "%d of %d events have another effect".formatted(different, compared);
   }
 
   /** Tries each dead letter by itself, and prints how many pass and why the others do not. */

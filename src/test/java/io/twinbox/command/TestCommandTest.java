@@ -202,7 +202,8 @@ class TestCommandTest {
             "stock.test.yaml:15: Pub/Sub would reject this event: attribute \"n\" is a JSON number",
             "stock.test.yaml:18: there is no call.camel.yaml that makes a request\n");
     assertThat(test("- name: part\n  expects: {}"))
-        .startsWith("stock.test.yaml:2: unknown key `expects`. Valid keys: name, given, events, ");
+        .startsWith(
+            "stock.test.yaml:2: unknown key `expects`. Valid keys: name, given, runs, events, ");
     assertThat(test("- name: itself\n  events: &a [*a]"))
         .startsWith("stock.test.yaml:2: this part contains an alias of itself");
     assertThat(test("- name: twice\n  name: twice"))
@@ -636,10 +637,10 @@ class TestCommandTest {
               steps:
                 - log: calls
         """);
-    assertThat(run("rehearse", edited.toString())).isZero();
+    assertThat(run("rehearse", edited.toString())).isEqualTo(4);
     assertThat(out.toString())
         .contains(
-            "0 of 0 events have another effect\n"
+            "Nothing was shown: none of the 4 events could be compared. Rehearse other events with --last, or write a test\n"
                 + "Skipped, because the response to their call is not stored: 4, such as ");
 
     Files.writeString(edited.resolve("topic.properties"), "topic.name=a\nTOPIC_NAME=b");
@@ -672,5 +673,10 @@ class TestCommandTest {
             ID: note: content.edited is 2 instead of 1
             1 of 1 events have another effect
             """);
+    assertThat(run("rehearse", topic.toString())).isZero();
+
+    file("topic.properties", "topic.name=without-events");
+    assertThat(run("rehearse", edited.toString())).isEqualTo(4);
+    assertThat(out.toString()).contains("Nothing was shown: this database has no events");
   }
 }
