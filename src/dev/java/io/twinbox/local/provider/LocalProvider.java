@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,8 +31,8 @@ import java.util.function.Function;
 
 /**
  * A payment provider that charges once for each Idempotency-Key, and answers a repeated request as
- * it did the first. It speaks {@link LocalStripe Stripe's API}; any other path takes JSON with a
- * {@code total}.
+ * it did the first. It speaks {@link LocalStripe Stripe's API}, and counts the mails that are
+ * posted to Resend's {@code /emails}. Any other path takes JSON with a {@code total}.
  */
 public final class LocalProvider implements AutoCloseable {
 
@@ -64,6 +65,7 @@ public final class LocalProvider implements AutoCloseable {
   private final Queue<BigDecimal> charges = new ConcurrentLinkedQueue<>();
   private final LocalRefunds refunds = new LocalRefunds();
   private final AtomicInteger lastCharge = new AtomicInteger();
+  private final AtomicInteger mails = new AtomicInteger();
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final HttpServer server;
@@ -111,6 +113,11 @@ public final class LocalProvider implements AutoCloseable {
 
   private Answer answer(Request request) {
     String key = Objects.requireNonNullElseGet(request.key(), () -> "none " + requests.size());
+    if (request.path().equals("/emails")) {
+      return answers.computeIfAbsent(
+          key,
+          unknown -> new Answer(200, "{\"id\": \"mail-%d\"}".formatted(mails.incrementAndGet())));
+    }
     boolean isRefund = request.path().equals(LocalRefunds.PATH);
     if (!isRefund && !request.path().equals(LocalStripe.PATH)) {
       return answers.computeIfAbsent(key, unknown -> charge(request.body()));
@@ -201,6 +208,7 @@ public final class LocalProvider implements AutoCloseable {
     charges.clear();
     refunds.clear();
     lastCharge.set(0);
+    mails.set(0);
     requests.clear();
     fault = request -> null;
     answerAfter(Duration.ZERO);
@@ -212,13 +220,18 @@ public final class LocalProvider implements AutoCloseable {
     return List.copyOf(charges);
   }
 
-  /** Says how much has been charged and refunded, if anything has. */
+  /** Says how much has been charged, refunded and mailed, if anything has. */
   public Optional<String> summary() {
-    return charges.isEmpty()
+    List<String> parts = new ArrayList<>();
+    if (!charges.isEmpty()) {
+      parts.add("charges %s, refunds %s".formatted(total(charges()), total(refunds.made())));
+    }
+    if (mails.get() > 0) {
+      parts.add("mails %,d".formatted(mails.get()));
+    }
+    return parts.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            "At the provider: charges %s, refunds %s."
-                .formatted(total(charges()), total(refunds.made())));
+        : Optional.of("At the provider: %s.".formatted(String.join(", ", parts)));
   }
 
   private static String total(List<BigDecimal> amounts) {
