@@ -1,0 +1,3 @@
+-- Stores an invoice.
+INSERT INTO invoice (invoice_id, customer_id, month, amount, issued_at)
+VALUES (:#invoice_id, :#customer_id, :#month, :#amount, :#issued_at)
