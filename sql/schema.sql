@@ -125,6 +125,18 @@ CREATE INDEX pubsub_outbox_queue_by_key ON pubsub_outbox_queue (topic_name, orde
 CREATE INDEX pubsub_outbox_queue_by_key_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NOT NULL AND due_at < 'infinity'::timestamp with time zone;
 CREATE INDEX pubsub_outbox_queue_by_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NULL;
 
+-- The pairs of totals that a consumer's maintain has found in its folder.
+CREATE TABLE reconcile_pair (
+  consumer text COLLATE "C" NOT NULL,
+  -- Empty if a nightly run is expected, but the folder has no pair.
+  name text COLLATE "C" NOT NULL,
+  -- Since when a nightly run is expected (twinbox.reconcile.scheduled), or NULL.
+  scheduled_since timestamptz,
+  -- When maintain last started without this pair. Earlier results no longer count.
+  removed_at timestamptz,
+  CONSTRAINT reconcile_pair_pkey PRIMARY KEY (consumer, name)
+);
+
 -- Each comparison of a consumer's amounts with BigQuery's, by the command reconcile.
 CREATE TABLE reconcile_result (
   id bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
@@ -761,6 +773,10 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   Keeps a fault from opening and closing by itself while a key's payloads alternate.
 --   Defined in V33.
 
+-- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
+--   Counts the changed rows that nobody has accepted, and names the newest.
+--   Defined in V33.
+
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Forgets the rejected rows of a source. The audit trail keeps their keys.
 --   Defined in V4.
@@ -791,9 +807,23 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
 
+-- reconcile_describe(amounts jsonb) RETURNS text
+--   The first totals or examples of a row of reconcile_result, as one line.
+--   Defined in V33.
+
+-- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
+--   Records which pairs a consumer has, and whether they are compared every night.
+--   Defined in V33.
+
 -- reconcile_record(comparison jsonb) RETURNS void
 --   Adds a row to reconcile_result.
 --   Defined in V32.
+
+-- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
+--   Where each pair stands. A difference stands until a later scheduled run balances, or a later run whose span covers it.
+--   verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL unless a
+--   nightly run is expected.
+--   Defined in V33.
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.

@@ -28,6 +28,10 @@ tests:
         values: 0+1x100
       - series: twinbox_produce_rejected_rows{topic="invoices", source="billing"}
         values: 0x10 1x90
+      - series: twinbox_changed_open_rows{topic="invoices"}
+        values: 0x10 5x90
+      - series: twinbox_reconcile_differing_groups{topic="invoices", consumer="ledger", pair="revenue"}
+        values: 0x10 1x90
       - series: twinbox_clock_postponed{topic="invoices"}
         values: 0x10 3x90
       # One pod of dispatch ends, which is fine. All of consume end.
@@ -65,6 +69,8 @@ tests:
           - {labels: '{alertname="TwinboxInboxHeldBack"}', value: 1}
           - {labels: '{alertname="TwinboxInboxFailing"}', value: 1}
           - {labels: '{alertname="TwinboxProduceRejected"}', value: 1}
+          - {labels: '{alertname="TwinboxRowsChanged"}', value: 1}
+          - {labels: '{alertname="TwinboxLedgerDiffers"}', value: 1}
           - {labels: '{alertname="TwinboxAbsent"}', value: 1}
           - {labels: '{alertname="TwinboxMetricsMissing"}', value: 1}
           - {labels: '{alertname="TwinboxExchangeStuck"}', value: 1}
@@ -86,3 +92,23 @@ tests:
         eval_time: 32h
         exp_samples:
           - {labels: '{alertname="TwinboxDatabaseRestored"}', value: 1}
+
+  # ledger misses one night, and stock misses all. mail has not opted in, and the pair old is removed.
+  - interval: 1h
+    input_series:
+      - series: twinbox_reconcile_unconfirmed_seconds{consumer="ledger", pair="revenue"}
+        values: 0+3600x49 0+3600x10
+      - series: twinbox_reconcile_unconfirmed_seconds{consumer="stock", pair="items"}
+        values: 0+3600x60
+      - series: twinbox_reconcile_unconfirmed_seconds{consumer="ledger", pair="old"}
+        values: 0+3600x30 stale
+      - series: twinbox_reconcile_differing_groups{consumer="mail", pair="sent"}
+        values: 0x60
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 49h
+        exp_samples: []
+      - expr: count by (alertname, consumer) (ALERTS{alertstate="firing"})
+        eval_time: 51h
+        exp_samples:
+          - {labels: '{alertname="TwinboxReconcileOverdue", consumer="stock"}', value: 1}

@@ -90,6 +90,28 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $value }} rows of source {{ $labels.source }} cannot be published'
+        - alert: TwinboxRowsChanged
+          expr: max by (topic) (twinbox_changed_open_rows) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $value }} changed rows of topic {{ $labels.topic }} were not sent'
+            description: 'changed-rows lists their keys. Send corrections under a new event_key, then run accept-changed'
+
+        # The amounts are wrong, or nobody knows.
+        - alert: TwinboxLedgerDiffers
+          expr: max by (topic, consumer, pair) (twinbox_reconcile_differing_groups) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: 'The amounts of consumer {{ $labels.consumer }} differ from BigQuery in {{ $value }} groups of {{ $labels.pair }}'
+        # Two nights, and two hours for the run.
+        - alert: TwinboxReconcileOverdue
+          expr: max by (topic, consumer, pair) (twinbox_reconcile_unconfirmed_seconds) > 50 * 3600
+          labels:
+            severity: warning
+          annotations:
+            summary: 'No scheduled reconcile of consumer {{ $labels.consumer }} has balanced for {{ $value | humanizeDuration }}'
 
         # Twinbox itself.
         - alert: TwinboxAbsent

@@ -1,7 +1,12 @@
--- Events that came again with the same event_key and another payload. The table produce_changed lists them.
--- @events  Events of the last day that were not sent, because their event_key was known with another payload
-SELECT topic, count(last_seen_at) AS events
-FROM (SELECT topic_name, last_seen_at FROM produce_changed WHERE last_seen_at > now() - interval '1 day'
+-- Events that came again with the same event_key and another payload. The operation changed-rows lists the open ones.
+-- @events     Events of the last day that were not sent, because their event_key was known with another payload
+-- @open_rows  Changed rows that were not sent, and that nobody has accepted
+SELECT topic,
+       count(*) FILTER (WHERE last_seen_at > now() - interval '1 day') AS events,
+       count(*) FILTER (WHERE is_open) AS open_rows
+FROM (SELECT topic_name, last_seen_at, accepted_hash IS DISTINCT FROM payload_hash
+      FROM produce_changed
+      WHERE last_seen_at > now() - interval '1 day' OR accepted_hash IS DISTINCT FROM payload_hash
       UNION ALL
-      SELECT :topic, NULL) AS changed (topic, last_seen_at)
+      SELECT :topic, NULL, false) AS changed (topic, last_seen_at, is_open)
 GROUP BY topic

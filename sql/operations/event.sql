@@ -46,7 +46,10 @@ SELECT wanted.id,
         WHERE earlier.consumer = l.consumer
           AND earlier.ordering_key = l.ordering_key
           AND earlier.id < l.id
-          AND earlier.discarded_at IS NULL) AS waits_for
+          AND earlier.discarded_at IS NULL) AS waits_for,
+       (SELECT 'another payload came under its event_key, and was not sent. Send a correction under a new event_key, then run accept-changed'
+        FROM produce_changed
+        WHERE id = s.id AND accepted_hash IS DISTINCT FROM payload_hash) AS changed
 FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,
              CAST(min(CAST(event AS text)) AS uuid) AS event, min(key) AS key, min(stored) AS stored, bool_and(kind = 'stored') AS is_stored_id
       FROM twinbox_resolve(:topic, :source, :consumer, :key_parts, ARRAY(SELECT twinbox_split(:ids)))

@@ -1,4 +1,5 @@
 -- Follows the topic from BigQuery through the outbox and Pub/Sub to its consumers: what waits, fails or is dead at each step, and since when.
+-- It ends with whether their amounts balance.
 WITH consumer AS (
   SELECT *
   FROM twinbox_consumers(:topic, :consumer, :key_parts)
@@ -22,6 +23,11 @@ fact (step, name, state, count, since, error) AS (
   UNION ALL
   SELECT 1, source, 'rejected', count(*), min(last_seen_at), min(reason) FROM produce_reject WHERE topic_name = :topic GROUP BY source
   UNION ALL
+  SELECT CASE WHEN w.source IS NULL THEN 2 ELSE 1 END, source, 'changed', count, last_seen_at, advice
+  FROM produce_changed_summary()
+  LEFT JOIN (SELECT DISTINCT topic_name, source FROM produce_watermark) AS w USING (topic_name, source)
+  WHERE topic_name = :topic
+  UNION ALL
   SELECT 2, topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN attempts > 0 THEN 'failing' ELSE 'waiting' END, count(*),
          min(CASE WHEN due_at <= now() AND attempts = 0 THEN due_at ELSE (SELECT created_at FROM pubsub_outbox WHERE seq = q.seq) END), NULL
   FROM pubsub_outbox_queue AS q WHERE topic_name = :topic GROUP BY 2, 3
@@ -36,15 +42,27 @@ fact (step, name, state, count, since, error) AS (
   SELECT 4, consumer, CASE WHEN due_at IS NULL THEN 'held back' WHEN due_at = 'infinity' THEN 'dead' WHEN failures > 0 THEN 'failing' ELSE 'waiting' END,
          count(*), min(least(stuck_since, last_dead_at)), NULL
   FROM transactional_inbox_dead_letter WHERE consumer IN (SELECT consumer FROM consumer) AND discarded_at IS NULL GROUP BY 2, 3
+),
+amount (step, name, state, count, since, error, detail) AS (
+  SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), s.state, nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
+         CASE WHEN s.name = '' THEN 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.'
+              WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no verdict', latest.reason) END,
+         initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
+           || coalesce(' Differences: ' || reconcile_describe(v.examples), '')
+  FROM reconcile_status() AS s
+  JOIN consumer USING (consumer)
+  LEFT JOIN reconcile_result AS v ON v.id = s.verdict
+  LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
 )
-SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox'])[step] AS step, name, state, count, since,
+SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
        CASE
-         WHEN state IN ('dead', 'rejected', 'last run failed') THEN 'needs repair'
-         WHEN state IN ('failing', 'held back', 'not running') THEN 'delayed'
+         WHEN state IN ('dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue') THEN 'needs repair'
+         WHEN state IN ('failing', 'held back', 'not running', 'failed', 'nothing compared') THEN 'delayed'
+         WHEN step = 5 THEN 'ok'
          WHEN since < now() - CASE state WHEN 'last run' THEN interval '1 hour' ELSE interval '1 minute' END THEN 'delayed'
          WHEN state = 'not received' AND count = 1000 THEN 'delayed'
          ELSE 'ok'
        END AS health,
-       error
-FROM fact
+       error, detail
+FROM (SELECT *, NULL AS detail FROM fact UNION ALL TABLE amount) AS fact
 ORDER BY fact.step, name, state

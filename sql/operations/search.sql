@@ -17,9 +17,13 @@ stored AS (
   WHERE id = ANY (ARRAY(SELECT stored FROM named))
      OR ordering_key = :for AND discarded_at IS NULL
 ),
+changed AS NOT MATERIALIZED (
+  SELECT id, event_key FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash
+),
 event AS (
   SELECT id, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json) AS attributes, done.message_id
-  FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for UNION SELECT event FROM stored) AS found (id)
+  FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for
+        UNION SELECT event FROM stored UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id)
   LEFT JOIN pubsub_outbox AS o USING (id)
   LEFT JOIN pubsub_outbox_done AS done USING (id)
   WHERE :topic IN (o.topic_name, done.topic_name)
@@ -44,7 +48,10 @@ newest AS (
   ORDER BY o.seq DESC, l.id DESC
   LIMIT :limit
 )
-SELECT coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event, n.consumer, p.*, n.id AS stored_id, n.rows_without_limit
+SELECT coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event, n.consumer, p.*, n.id AS stored_id,
+       (SELECT format('Another payload came under the event_key %s, and was not sent. Send a correction under a new event_key, then run accept-changed.', event_key)
+        FROM changed WHERE id = n.event) AS changed,
+       n.rows_without_limit
 FROM newest AS n
 CROSS JOIN twinbox_progress(n.event, n.consumer, n.key, n.id) AS p
 ORDER BY n.seq, CASE WHEN n.seq IS NULL THEN n.id END, n.consumer

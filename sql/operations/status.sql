@@ -1,4 +1,4 @@
--- Counts the events and messages that are waiting, failing, held back or dead, for every topic and consumer in the database, with their commonest errors.
+-- Counts the events and messages that are waiting, failing, held back or dead, and the changed rows that were not sent, for every topic and consumer in the database, with their commonest errors.
 WITH stuck (part, name, state, error) AS (
   SELECT 'outbox', topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN due_at > now() THEN 'waiting' ELSE 'due' END, last_error
   FROM pubsub_outbox_queue
@@ -22,4 +22,8 @@ SELECT part, name, state, CAST(sum(count) AS bigint) AS count,
          FILTER (WHERE rank BETWEEN 2 AND 5) AS other_errors
 FROM kind
 GROUP BY part, name, state
+UNION ALL
+SELECT 'outbox', topic_name, 'changed', CAST(sum(count) AS bigint), string_agg(advice, ' | ' ORDER BY source), NULL
+FROM produce_changed_summary()
+GROUP BY topic_name
 ORDER BY 1 DESC, 2, 3

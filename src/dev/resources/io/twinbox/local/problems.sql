@@ -17,9 +17,8 @@ SELECT format('Rows that the query of %s finds, but Pub/Sub would reject: %s. On
 FROM produce_reject
 GROUP BY topic_name
 UNION ALL
-SELECT format('Events of %s that were not sent, because an earlier one has their event_key: %s', topic_name, count(*))
-FROM produce_changed
-GROUP BY topic_name
+SELECT format(E'Changed rows of %s: %s\n  %s', topic_name, count, advice)
+FROM produce_changed_summary()
 UNION ALL
 SELECT format('The query of %s fails: %s', topic_name, error)
 FROM (SELECT DISTINCT ON (topic_name, source) topic_name, error

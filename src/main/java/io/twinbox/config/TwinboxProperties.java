@@ -23,7 +23,8 @@ public record TwinboxProperties(
         String migrations,
     @NotNull Duration migrationsWait,
     @NotNull @Valid Maintain maintain,
-    @NotNull Operate operate) {
+    @NotNull Operate operate,
+    @NotNull Reconcile reconcile) {
 
   /**
    * @param payloadRetention how long payloads of published events are kept
@@ -47,6 +48,11 @@ public record TwinboxProperties(
    */
   public record Operate(
       boolean loginRequired, @NotNull Duration sampleInterval, boolean showPayloads) {}
+
+  /**
+   * @param scheduled whether maintain expects a nightly run
+   */
+  public record Reconcile(boolean scheduled) {}
 
   /** The route sets, for conditions, which are evaluated before there are beans. */
   static List<String> routeSets(Environment environment) {

@@ -2,13 +2,20 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.core.env.MapPropertySource;
@@ -41,6 +48,17 @@ abstract class CommandTestBase extends TwinboxTest {
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(arguments);
+  }
+
+  /** Some columns of each row of a command's JSON. */
+  List<String> rows(String command, String... columns) throws IOException {
+    run((command + " --json").split(" "));
+    List<String> rows = new ArrayList<>();
+    for (JsonNode row : new ObjectMapper().readTree(out.toString())) {
+      rows.add(
+          Stream.of(columns).map(name -> row.get(name).asText()).collect(Collectors.joining(" ")));
+    }
+    return rows;
   }
 
   /** Commits a repair, and returns its output with single spaces. */

@@ -2,19 +2,14 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,17 +34,6 @@ class OnCallTest extends CommandTestBase {
         ORDER BY seq;
         INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders'), ('twinbox.consume.key', 'mail', 'attributes.outbox_id'), ('topic.name', 'stock', 'other')
         """);
-  }
-
-  /** Some columns of each row of a command's JSON. */
-  private List<String> rows(String command, String... columns) throws IOException {
-    run((command + " --json").split(" "));
-    List<String> rows = new ArrayList<>();
-    for (JsonNode row : new ObjectMapper().readTree(out.toString())) {
-      rows.add(
-          Stream.of(columns).map(name -> row.get(name).asText()).collect(Collectors.joining(" ")));
-    }
-    return rows;
   }
 
   private String id(int event) {

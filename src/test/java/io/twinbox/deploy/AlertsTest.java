@@ -69,6 +69,7 @@ class AlertsTest extends TwinboxTest {
     ConfigurableApplicationContext twinbox =
         start(
             "dispatch,consume,maintain",
+            "twinbox.reconcile.scheduled=true",
             "server.port=0",
             "server.address=127.0.0.1",
             "twinbox.operate.login-required=false",

@@ -190,6 +190,10 @@ class OperateTest extends DeployedTest {
         "inbox-assign-key|1000|a key|why",
         "produce-rejects|",
         "produce-runs|",
+        "changed-rows|",
+        "accept-changed||why",
+        "reconcile-status",
+        "reconcile-results|",
         "produce-clear-rejects|why"
       })
   void everyOperationRunsWithTheRightsOfMaintain(String call) throws Exception {
@@ -223,6 +227,7 @@ class OperateTest extends DeployedTest {
                         "twinbox_metrics_up{file=\"inbox\",topic=\"orders\"} 1.0",
                         "twinbox_metrics_up{file=\"outbox\",topic=\"orders\"} 1.0",
                         "twinbox_metrics_up{file=\"produce\",topic=\"orders\"} 1.0",
+                        "twinbox_metrics_up{file=\"reconcile\",topic=\"orders\"} 1.0",
                         "twinbox_metrics_up{file=\"retention\",topic=\"orders\"} 1.0",
                         "twinbox_metrics_up{file=\"server\",topic=\"orders\"} 1.0",
                         "twinbox_metrics_up{file=\"tables\",topic=\"orders\"} 1.0",

@@ -1,0 +1,10 @@
+-- Says for each pair of totals of the topic's consumers what differs or, if nothing does, when it last balanced. The amounts are JSON.
+SELECT s.consumer, s.name, s.state, verdict.checked_at, verdict.since, verdict.until, verdict.groups, verdict.differing,
+       verdict.totals, verdict.examples, verdict.reason, s.balanced_at, s.unconfirmed_since,
+       -- A later run that had no verdict
+       later.checked_at AS later_at, later.result AS later_result, later.reason AS later_reason
+FROM reconcile_status() AS s
+LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
+LEFT JOIN reconcile_result AS later ON later.id = s.latest AND later.result NOT IN ('balanced', 'different')
+WHERE s.consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts))
+ORDER BY s.consumer, s.name

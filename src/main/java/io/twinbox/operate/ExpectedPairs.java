@@ -1,0 +1,64 @@
+package io.twinbox.operate;
+
+import io.twinbox.config.TwinboxProperties;
+import java.io.File;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/**
+ * Records which pairs of totals the consumer has, and whether a nightly {@code reconcile} is
+ * expected. A job that never starts cannot report that itself.
+ */
+class ExpectedPairs {
+
+  private static final Logger log = LoggerFactory.getLogger(ExpectedPairs.class);
+  private static final Pattern FILE =
+      Pattern.compile("([^.].*)\\.totals\\.(bigquery|postgres)\\.sql");
+
+  private final JdbcTemplate jdbc;
+  private final TwinboxProperties properties;
+  private final String consumer;
+  private boolean recorded;
+
+  ExpectedPairs(DataSource dataSource, TwinboxProperties properties, Environment environment) {
+    this.jdbc = new JdbcTemplate(dataSource);
+    this.properties = properties;
+    this.consumer = environment.getProperty("twinbox.consumer", "");
+  }
+
+  /** Writes only once, so that an old pod does not undo what its successor has recorded. */
+  @Scheduled(fixedDelayString = "${twinbox.operate.sample-interval}")
+  void recordOnce() {
+    if (recorded || consumer.isEmpty()) {
+      return;
+    }
+    try {
+      jdbc.queryForList(
+          "SELECT reconcile_expect(?, ?, ?)",
+          consumer,
+          names(),
+          properties.reconcile().scheduled());
+      recorded = true;
+    } catch (DataAccessException e) {
+      log.warn("The pairs of totals cannot be recorded: {}. Retrying.", SqlOperations.message(e));
+    }
+  }
+
+  private String[] names() {
+    File folder = properties.topicDir().toFile();
+    return Stream.of(Objects.requireNonNullElse(folder.list(), new String[0]))
+        .map(FILE::matcher)
+        .filter(Matcher::matches)
+        .map(file -> file.group(1))
+        .toArray(String[]::new);
+  }
+}

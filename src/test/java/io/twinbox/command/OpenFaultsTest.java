@@ -1,0 +1,241 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.database.SqlResources;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+
+/** What people see of changed rows, and of the results of reconcile. */
+class OpenFaultsTest extends CommandTestBase {
+
+  @BeforeEach
+  void consumer() {
+    settings.put("twinbox.consumer", "ledger");
+  }
+
+  @Test
+  void payloadsThatWereNotSentShowEverywhereUntilTheyAreAccepted() throws IOException {
+    emit("O-1", "line 1", "line 2", "line 3");
+    emit("O-2", "line 1", "line 2");
+    emit("O-3", "same", "same");
+    jdbc.execute(
+        "SELECT outbox_put('other', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
+
+    assertThat(rows("overview", "step", "name", "state", "count", "health", "error"))
+        .anyMatch(
+            row ->
+                row.matches("outbox shop changed 2 needs repair .*: O-2, O-1\\..*accept-changed."));
+    assertThat(rows("status", "name", "state", "count"))
+        .contains("orders changed 2", "other changed 1");
+    assertThat(rows("search --for=O-1", "changed"))
+        .singleElement()
+        .asString()
+        .contains("O-1, and was not sent");
+    String id = rows("changed-rows", "id").get(0);
+    assertThat(rows("event --ids=" + id, "changed").get(0)).contains("was not sent");
+
+    assertThat(repair("accept-changed --ids=O-1,O-3")).isEqualToIgnoringWhitespace("accepted 1");
+    assertThat(err.toString()).contains("Skipped 1 that changed-rows does not list: O-3.");
+    assertThat(rows("changed-rows", "event_key")).containsExactly("O-2");
+    assertThat(metric("changed", "topic", "events", "open_rows"))
+        .containsOnly("orders 2 1", "other 1 1");
+
+    repair("accept-changed");
+    assertThat(rows("status", "name", "state"))
+        .contains("other changed")
+        .doesNotContain("orders changed");
+    assertThat(rows("search --for=" + id, "changed")).containsExactly("null");
+    assertThat(rows("audit --ids=" + id, "action", "name", "reason"))
+        .containsExactly("accept_changed orders INC-7");
+  }
+
+  @Test
+  void aRowThatChangesOnceMoreShowsAgainAndDoesNotCloseByItself() throws IOException {
+    emit("O-1", "10", "20");
+    repair("accept-changed");
+    emit("O-1", "20");
+    assertThat(rows("changed-rows")).isEmpty();
+
+    for (String payload : List.of("30", "20", "10")) {
+      emit("O-1", payload);
+      assertThat(rows("changed-rows")).as(payload).hasSize(1);
+    }
+    repair("accept-changed");
+    emit("O-1", "30");
+    assertThat(rows("changed-rows")).hasSize(1);
+  }
+
+  @Test
+  void payloadsThatTakeTurnsAreAcceptedTogether() throws IOException {
+    emit("O-1", "a", "b", "c", "a", "b", "c");
+    repair("accept-changed");
+
+    emit("O-1", "a", "b", "c", "c", "b");
+    assertThat(rows("changed-rows")).isEmpty();
+    emit("O-1", "d", "b");
+    assertThat(rows("changed-rows")).hasSize(1);
+  }
+
+  @Test
+  void aDifferenceStandsUntilARunThatCoversItBalances() throws IOException {
+    record("balanced", true, 1, 20);
+    assertThat(amounts("state", "health", "detail"))
+        .containsExactly(
+            "balanced ok Balanced from 2026-01-01 00:00:00+00 until 2026-01-20 00:00:00+00: EUR total 100.00.");
+
+    record("different", true, 1, 21);
+    record("different", false, 5, 6);
+    record("balanced", false, 2, 22);
+    record("balanced", false, 1, 20);
+    record("not final", true, 1, 22);
+    assertThat(amounts("name", "state", "count", "health", "error"))
+        .containsExactly(
+            "ledger/revenue different 1 needs repair The last run had no verdict: why");
+    assertThat(amounts("detail").get(0))
+        .contains(
+            "until 2026-01-21",
+            "100.00 in BigQuery, 99.99 in PostgreSQL",
+            "C-1 total 0.01 in BigQuery, none");
+    assertThat(metric("reconcile", "pair", "differing_groups")).containsExactly("revenue 1");
+
+    record("balanced", false, 1, 21);
+    assertThat(amounts("state")).containsExactly("balanced");
+    record("different", false, 1, 21);
+    record("balanced", true, 10, 23);
+    assertThat(metric("reconcile", "differing_groups")).containsExactly("0");
+    record("failed", true, 10, 24);
+    assertThat(amounts("state", "health", "detail").get(0))
+        .startsWith("failed delayed Balanced from 2026-01-10");
+    assertThat(rows("reconcile-results --limit=2", "result")).containsExactly("failed", "balanced");
+  }
+
+  @Test
+  void aNightlyRunIsOverdueTwoNightsAfterOptingInOrAfterItLastBalanced() throws IOException {
+    expect("{revenue}", false);
+    age(100);
+    assertThat(metric("reconcile", "unconfirmed_seconds")).containsExactly("null");
+
+    expect("{revenue}", true);
+    age(49);
+    assertThat(amounts("state", "health")).containsExactly("not compared yet ok");
+    expect("{revenue,tax}", true);
+    record("balanced", false, 1, 20);
+    age(2);
+    assertThat(amounts("name", "state"))
+        .containsExactly("ledger/revenue overdue", "ledger/tax not compared yet");
+
+    record("balanced", true, 1, 20);
+    expect("{revenue}", true);
+    age(49);
+    assertThat(amounts("state")).containsExactly("balanced");
+    age(2);
+    assertThat(Double.valueOf(metric("reconcile", "unconfirmed_seconds").get(0)))
+        .isBetween(51 * 3600.0, 52 * 3600.0);
+    expect("{revenue}", false);
+    assertThat(amounts("state")).containsExactly("balanced");
+  }
+
+  @Test
+  void aRemovedPairIsForgottenButOptingInWithoutAnyPairIsNot() throws IOException {
+    record("different", true, 1, 20);
+
+    expect("{}", false);
+    assertThat(metric("reconcile")).isEmpty();
+
+    expect("{}", true);
+    age(51);
+    assertThat(amounts("name", "state", "error").get(0))
+        .matches("ledger overdue .*no pair of totals.");
+  }
+
+  @Test
+  @Tag("slow")
+  void theTopicSeesThePairsThatItsConsumersMaintainHasFound() throws IOException {
+    topicFile(
+        "revenue.totals.bigquery.sql",
+        "SELECT 1 AS total FROM shop.orders WHERE t >= @since AND t < @until");
+    topicFile("revenue.totals.postgres.sql", "SELECT 1 AS total WHERE :since < :until");
+    start("maintain", "twinbox.reconcile.scheduled=true");
+    eventually().until(() -> count("reconcile_pair WHERE scheduled_since IS NOT NULL") == 1);
+    eventually().until(() -> count("twinbox_retention") == 1);
+
+    settings.put("twinbox.consumer", "");
+    assertThat(rows("reconcile-status", "consumer", "name")).containsExactly("ledger revenue");
+    settings.put("topic.name", "other");
+    assertThat(rows("reconcile-status")).isEmpty();
+  }
+
+  private void emit(String key, String... payloads) {
+    for (String payload : payloads) {
+      jdbc.queryForList(
+          "SELECT outbox_put('orders', convert_to(?, 'UTF8'), event_key => ?, source => 'shop')",
+          payload,
+          key);
+    }
+  }
+
+  /** Records a run over these days of January. */
+  private void record(String result, boolean scheduled, int since, int until) {
+    boolean differs = result.equals("different");
+    jdbc.queryForList(
+        "SELECT reconcile_record(CAST(? AS jsonb))",
+        """
+        {"topic_name": "orders", "consumer": "ledger", "name": "revenue", "result": "%s", "scheduled": %s, "reason": "why",
+         "since": "2026-01-%02dT00:00Z", "until": "2026-01-%02dT00:00Z", "groups": 9, "differing": %d, "bytes_billed": 0,
+         "totals": [{"group": {"currency": "EUR"}, "column": "total", "bigquery": "100.00", "postgres": "%s"}], "examples": [%s]}
+        """
+            .formatted(
+                result,
+                scheduled,
+                since,
+                until,
+                differs ? 1 : 0,
+                differs ? "99.99" : "100.00",
+                differs
+                    ? "{\"group\": {\"customer\": \"C-1\"}, \"column\": \"total\", \"bigquery\": \"0.01\"}"
+                    : ""));
+  }
+
+  private void expect(String pairs, boolean nightly) {
+    jdbc.queryForList("SELECT reconcile_expect('ledger', CAST(? AS text[]), ?)", pairs, nightly);
+  }
+
+  private void age(int hours) {
+    jdbc.update(
+        "UPDATE reconcile_result SET checked_at = checked_at - make_interval(hours => ?)", hours);
+    jdbc.update(
+        "UPDATE reconcile_pair SET scheduled_since = scheduled_since - make_interval(hours => ?)",
+        hours);
+  }
+
+  private List<String> metric(String file, String... columns) {
+    return new NamedParameterJdbcTemplate(jdbc)
+            .queryForList(
+                SqlResources.read("sql/metrics/%s.sql".formatted(file)),
+                Map.of("topic", TOPIC, "consumer", "ledger"))
+            .stream()
+            .map(
+                row ->
+                    Stream.of(columns)
+                        .map(name -> String.valueOf(row.get(name)))
+                        .collect(Collectors.joining(" ")))
+            .toList();
+  }
+
+  private List<String> amounts(String... columns) throws IOException {
+    return rows(
+            "overview", Stream.concat(Stream.of("step"), Stream.of(columns)).toArray(String[]::new))
+        .stream()
+        .filter(row -> row.startsWith("reconcile "))
+        .map(row -> row.substring("reconcile ".length()))
+        .toList();
+  }
+}
