@@ -42,6 +42,11 @@ public final class GivenRows {
 
   private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
 
+  /** Unstable functions, what combines rows, and a parameter before the last WHERE. */
+  private static final Pattern NOT_PLAIN =
+      Pattern.compile(
+          "(?is)\\b(GENERATE_UUID|RAND|CURRENT_\\w+|GROUP|OVER|JOIN|MIN|MAX|LIMIT)\\b|@.*\\b(FROM|WHERE)\\b");
+
   /** Caches query results, so that --watch skips BigQuery if only the handler has changed. */
   private static final Map<Map.Entry<QueryJobConfiguration, Boolean>, List<Map<String, Object>>>
       KNOWN = new ConcurrentHashMap<>();
@@ -121,6 +126,11 @@ public final class GivenRows {
       throw new IllegalArgumentException(file + ": " + e.getOriginalMessage(), e);
     }
     return columns;
+  }
+
+  /** Whether the query is too plain to give a row another key or payload when it runs again. */
+  boolean isPlain() {
+    return !NOT_PLAIN.matcher(text(query.asSubquery()).code()).find();
   }
 
   /** Whether the query asks for the current time. */

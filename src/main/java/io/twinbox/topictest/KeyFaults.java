@@ -107,7 +107,7 @@ final class KeyFaults {
           .forEach(
               (key, payload) -> payloads.computeIfAbsent(key, k -> new HashSet<>()).add(payload));
     }
-    if (rows.isEmpty() || faults.containsKey(NEW_KEY)) {
+    if (rows.isEmpty() || query.isPlain() || faults.containsKey(NEW_KEY)) {
       return;
     }
     Map<Key, ByteBuffer> again = byKey(query.events(next.again(next.since(), next.now())));
