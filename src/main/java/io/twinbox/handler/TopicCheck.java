@@ -56,7 +56,11 @@ public final class TopicCheck {
     findings.addAll(checkSqlFiles(topicDir, database));
     Path query = topicDir.resolve("query.sql");
     if (Files.exists(query)) {
-      findings.addAll(TopicQuery.check(query));
+      List<Finding> mistakes = TopicQuery.check(query);
+      findings.addAll(mistakes);
+      if (mistakes.isEmpty()) {
+        TopicQuery.warnings(query).forEach(warnings);
+      }
     }
     try {
       findings.addAll(DeployedFiles.check(topicDir));

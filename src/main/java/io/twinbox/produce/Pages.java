@@ -21,6 +21,8 @@ public final class Pages implements Iterator<Map<String, Object>> {
   private final ReadAhead pages;
   private final List<String> names;
   private final Progress progress;
+  private RowLimit limit;
+  private Runnable atEnd = () -> {};
 
   Pages(ReadAhead pages, FieldList columns, Progress progress) {
     this.pages = pages;
@@ -28,8 +30,19 @@ public final class Pages implements Iterator<Map<String, Object>> {
     this.progress = progress;
   }
 
+  /**
+   * @param atEnd runs when the last page has been used, and may throw
+   */
+  void limit(RowLimit limit, Runnable atEnd) {
+    this.limit = limit;
+    this.atEnd = atEnd;
+  }
+
   @Override
   public boolean hasNext() {
+    if (!pages.hasNext()) {
+      atEnd.run();
+    }
     return pages.hasNext();
   }
 
@@ -62,7 +75,7 @@ public final class Pages implements Iterator<Map<String, Object>> {
   private List<Object[]> nextRows() {
     ReadAhead.Page page = pages.next();
     progress.add(page.rows().size(), page.totalRows());
-    return page.rows();
+    return limit == null ? page.rows() : limit.keep(page.rows(), names.indexOf("watermark"));
   }
 
   private Map<String, Object> arrays(List<Object[]> rows) {

@@ -49,9 +49,11 @@ class QueryProducer extends DefaultProducer {
     Map<?, ?> run = exchange.getMessage().getBody(Map.class);
     long maxBytesBilled = (Long) run.get("max_bytes_billed");
     TopicQuery query = TopicQuery.read(file);
+    RowLimit limit = query.limit();
     QueryJobConfiguration.Builder rows =
         query
             .rows(time(run.get("since")), time(run.get("until")))
+            .setQuery(limit.query())
             .setMaximumBytesBilled(maxBytesBilled);
     QueryJob job = query.dryRun(runner, rows);
     Long bytes = job.plan().getTotalBytesProcessed();
@@ -67,7 +69,10 @@ class QueryProducer extends DefaultProducer {
       }
       throw e;
     }
-    exchange.getMessage().setBody(job.pages(new Progress(log::info)));
+    Instant watermark = run.get("watermark") == null ? null : time(run.get("watermark"));
+    Pages pages = job.pages(new Progress(log::info));
+    pages.limit(limit, () -> limit.finish(watermark, log::warn));
+    exchange.getMessage().setBody(pages);
   }
 
   private static Instant time(Object timestamp) {

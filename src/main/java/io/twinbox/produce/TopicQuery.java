@@ -107,6 +107,16 @@ public final class TopicQuery {
     }
   }
 
+  /** Finds what is probably a mistake, but may be right. */
+  public static List<Finding> warnings(Path file) {
+    return QueryWarnings.in(file.toString(), new TopicQuery(file).sql);
+  }
+
+  /** Returns the guard of its LIMIT, for one run. */
+  RowLimit limit() {
+    return new RowLimit(sql);
+  }
+
   /** The code of the outermost query, without what it has in parentheses. */
   private static String outermost(String code) {
     StringBuilder outside = new StringBuilder();

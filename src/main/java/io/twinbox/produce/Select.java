@@ -1,0 +1,300 @@
+package io.twinbox.produce;
+
+import io.twinbox.files.SqlText;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The outline of a query: its clauses, the queries that it reads, and what its columns are computed
+ * from. It accepts any text, and leaves syntax errors to BigQuery. A UNION, or a query in
+ * parentheses, is a {@code SELECT *} from its branches.
+ */
+final class Select {
+
+  private static final String CLAUSE = "SELECT|FROM|WHERE|GROUP|HAVING|QUALIFY|WINDOW|ORDER|LIMIT";
+
+  /** A token, with the query that has it, and the token after it, if there is one. */
+  record Use(Select select, Token token, Token next) {}
+
+  /**
+   * @param name empty if it has none
+   */
+  record Column(String name, List<Token> value) {}
+
+  private final Map<String, List<Token>> clauses = new HashMap<>();
+  private final Map<String, Select> named;
+  private final List<Select> branches = new ArrayList<>();
+  private final List<Column> columns = new ArrayList<>();
+
+  /** What FROM reads, by alias. The value is null for a table or an array. */
+  private final Map<String, Select> sources = new LinkedHashMap<>();
+
+  /** The subqueries in its expressions, by their position. */
+  private final Map<Integer, Select> subqueries = new HashMap<>();
+
+  private final List<Select> filters = new ArrayList<>();
+
+  static Select read(SqlText sql) {
+    return new Select(Token.read(sql), Map.of());
+  }
+
+  private Select(List<Token> all, Map<String, Select> outer) {
+    named = new HashMap<>(outer);
+    List<Token> tokens = readWith(all);
+    int end = Token.indexOf(tokens, token -> token.is("ORDER|LIMIT"));
+    List<List<Token>> parts = branches(tokens.subList(0, end));
+    if (parts.size() > 1 || (parts.size() == 1 && parts.get(0).get(0).isQuery())) {
+      for (List<Token> part : parts) {
+        branches.add(new Select(part.get(0).isQuery() ? part.get(0).inside() : part, named));
+      }
+      readClauses(tokens.subList(end, tokens.size()));
+      return;
+    }
+    readClauses(tokens);
+    readSources();
+    Token.split(clause("SELECT"), ",").forEach(this::readColumn);
+    clauses.values().forEach(this::readSubqueries);
+  }
+
+  /** Returns what follows the common table expressions. */
+  private List<Token> readWith(List<Token> tokens) {
+    int i = tokens.size() > 1 && tokens.get(1).is("RECURSIVE") ? 1 : 0;
+    for (;
+        i + 3 < tokens.size()
+            && tokens.get(i).is("WITH|RECURSIVE|,")
+            && tokens.get(i + 3).isQuery();
+        i += 4) {
+      named.put(tokens.get(i + 1).text(), new Select(tokens.get(i + 3).inside(), named));
+    }
+    return tokens.subList(i < 4 ? 0 : i, tokens.size());
+  }
+
+  private static List<List<Token>> branches(List<Token> tokens) {
+    List<List<Token>> parts = new ArrayList<>();
+    int start = 0;
+    for (int i = 0; i + 2 < tokens.size(); i++) {
+      if (tokens.get(i).is("UNION|INTERSECT|EXCEPT")
+          && tokens.get(i + 1).is("ALL|DISTINCT")
+          && start < i) {
+        parts.add(tokens.subList(start, i));
+        start = i + 2;
+      }
+    }
+    parts.add(tokens.subList(start, tokens.size()));
+    parts.removeIf(List::isEmpty);
+    return parts;
+  }
+
+  private void readClauses(List<Token> tokens) {
+    List<Token> clause = new ArrayList<>();
+    for (int i = 0; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      // IS DISTINCT FROM is an operator.
+      if (token.is(CLAUSE) && !(token.is("FROM") && i > 0 && tokens.get(i - 1).is("DISTINCT"))) {
+        clause = clauses.computeIfAbsent(token.text(), name -> new ArrayList<>());
+      } else if (!token.is("BY")) {
+        clause.add(token);
+      }
+    }
+  }
+
+  private void readSources() {
+    for (List<Token> source : Token.split(clause("FROM"), ",|JOIN")) {
+      Token table = source.get(0);
+      List<Token> rest =
+          source.subList(1, source.size()).stream().filter(token -> !token.is("AS")).toList();
+      String alias = !rest.isEmpty() && rest.get(0).isName() ? rest.get(0).text() : table.name();
+      Select query = table.isQuery() ? subquery(table) : named.get(table.text());
+      sources.put(sources.containsKey(alias) ? alias + sources.size() : alias, query);
+    }
+  }
+
+  private void readColumn(List<Token> item) {
+    List<Token> value =
+        item.subList(
+            Token.indexOf(
+                item, token -> !token.is("DISTINCT|ALL|AS|STRUCT") || token.inside() != null),
+            item.size());
+    int last = value.size() - 1;
+    if (last > 0 && value.get(last).isName() && value.get(last - 1).is("AS|END|[\\w@].*|")) {
+      int end = value.get(last - 1).is("AS") ? last - 1 : last;
+      columns.add(new Column(value.get(last).name(), value.subList(0, end)));
+    } else if (last >= 0) {
+      columns.add(
+          new Column(
+              last == 0 || value.get(0).name().equals("*") ? value.get(0).name() : "", value));
+    }
+  }
+
+  private void readSubqueries(List<Token> tokens) {
+    for (Token token : tokens) {
+      if (token.isQuery()) {
+        Select query = subquery(token);
+        if (token.is("IN")) {
+          filters.add(query);
+        }
+      } else if (token.inside() != null) {
+        readSubqueries(token.inside());
+      }
+    }
+  }
+
+  private Select subquery(Token token) {
+    return subqueries.computeIfAbsent(
+        token.position(), position -> new Select(token.inside(), named));
+  }
+
+  /** Returns the tokens after a keyword such as WHERE or GROUP, without BY. */
+  List<Token> clause(String keyword) {
+    return clauses.getOrDefault(keyword, List.of());
+  }
+
+  List<Column> columns() {
+    return columns;
+  }
+
+  Map<String, Select> sources() {
+    return sources;
+  }
+
+  List<Select> branches() {
+    return branches;
+  }
+
+  /** Returns the queries that provide or choose its rows: those in FROM, in UNION, and after IN. */
+  List<Select> inputs() {
+    List<Select> inputs = new ArrayList<>(branches);
+    sources.values().stream().filter(source -> source != null).forEach(inputs::add);
+    inputs.addAll(filters);
+    return inputs;
+  }
+
+  /** Returns this query and all that it uses. */
+  List<Select> all() {
+    List<Select> all = new ArrayList<>(List.of(this));
+    for (int i = 0; i < all.size(); i++) {
+      List<Select> used = all.get(i).inputs();
+      used.addAll(all.get(i).subqueries.values());
+      used.stream().distinct().filter(select -> !all.contains(select)).forEach(all::add);
+    }
+    return all;
+  }
+
+  /** Returns the tokens that a column of the result is computed from. */
+  List<Use> trace(String column) {
+    Trace trace = new Trace();
+    trace.column(this, column);
+    return trace.uses;
+  }
+
+  /** Returns the tokens of an expression, with each column of a subquery replaced by its value. */
+  List<Use> trace(List<Token> expression) {
+    Trace trace = new Trace();
+    trace.expression(this, expression);
+    return trace.uses;
+  }
+
+  /** Returns the value of an item of GROUP BY or ORDER BY, which may be an alias or a number. */
+  List<Use> traceKey(List<Token> key) {
+    for (int i = 0; i < columns.size(); i++) {
+      if (key.size() == 1
+          && List.of(columns.get(i).name, String.valueOf(i + 1)).contains(key.get(0).text())) {
+        return trace(columns.get(i).value);
+      }
+    }
+    return branches.isEmpty() ? trace(key) : branches.get(0).traceKey(key);
+  }
+
+  private static final class Trace {
+
+    private final List<Use> uses = new ArrayList<>();
+    private final Set<Column> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** Each query is asked for a name once: a chain of self-joins would take exponential time. */
+    private final Map<Map.Entry<Select, String>, Boolean> asked = new HashMap<>();
+
+    /**
+     * @param name * for all columns
+     * @return whether the query computes it, rather than passing on a table's column
+     */
+    boolean column(Select select, String name) {
+      Boolean known = asked.get(Map.entry(select, name));
+      if (known != null) {
+        return known;
+      }
+      boolean found = false;
+      for (Select branch : select.branches) {
+        // The first branch of a UNION names the columns.
+        int index =
+            select.branches.get(0).columns.stream().map(Column::name).toList().indexOf(name);
+        found |=
+            index >= 0
+                    && index < branch.columns.size()
+                    && !branch.columns.get(index).name.equals("*")
+                ? value(branch, branch.columns.get(index))
+                : column(branch, name);
+      }
+      for (Column column : select.columns) {
+        if (column.name.equals("*")) {
+          found |=
+              !excludes(column, name) && inSources(select, column.value.get(0).qualifier(), name);
+        } else if (name.equals("*") || column.name.equals(name)) {
+          found |= value(select, column);
+        }
+      }
+      asked.put(Map.entry(select, name), found);
+      return found;
+    }
+
+    /** What {@code * EXCEPT (a)} leaves in the whole row is not followed. */
+    private static boolean excludes(Column star, String name) {
+      return star.value.stream()
+          .filter(token -> token.is("EXCEPT|REPLACE") && token.inside() != null)
+          .flatMap(token -> token.inside().stream())
+          .anyMatch(token -> name.equals("*") || token.text().equals(name));
+    }
+
+    private boolean value(Select select, Column column) {
+      if (seen.add(column)) {
+        expression(select, column.value);
+      }
+      return true;
+    }
+
+    private boolean inSources(Select select, String alias, String name) {
+      boolean found = false;
+      for (Map.Entry<String, Select> source : select.sources.entrySet()) {
+        if (source.getValue() != null && (alias.isEmpty() || alias.equals(source.getKey()))) {
+          found |= column(source.getValue(), name);
+        }
+      }
+      return found;
+    }
+
+    void expression(Select select, List<Token> tokens) {
+      for (int i = 0; i < tokens.size(); i++) {
+        Token token = tokens.get(i);
+        if (token.isQuery()) {
+          column(select.subquery(token), "*");
+        } else if (token.is("AS")) {
+          i++;
+        } else if (!token.isName() || !isComputed(select, token)) {
+          uses.add(new Use(select, token, i + 1 < tokens.size() ? tokens.get(i + 1) : null));
+          expression(select, token.inside() == null ? List.of() : token.inside());
+        }
+      }
+    }
+
+    /** A source's alias alone stands for its whole row. */
+    private boolean isComputed(Select select, Token name) {
+      return inSources(select, name.qualifier(), name.name())
+          || inSources(select, name.text(), "*");
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.twinbox.produce;
+
+import io.twinbox.files.SqlText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A word, an operator, a call or a pair of parentheses in a BigQuery query. Comments and strings
+ * are left out.
+ *
+ * @param text in upper case, without backticks. Empty for parentheses without a function's name.
+ *     Units of time begin with #, because columns have such names too, and quoted keywords with _
+ * @param inside what is in the parentheses; null if it has none
+ */
+record Token(String text, int position, List<Token> inside) {
+
+  private static final String NAME = "(?:`[^`]*+`|\\w++)";
+  private static final Pattern TOKEN =
+      Pattern.compile("@*+" + NAME + "(?:\\." + NAME + "){0,9}(?:\\.\\*)?|[<>!]=|<>|[^\\s\\p{Z};]");
+
+  private static final Pattern KEYWORD =
+      Pattern.compile(
+          "SELECT|DISTINCT|ALL|FROM|JOIN|ON|WHERE|GROUP|WINDOW|BY|HAVING|QUALIFY|AS|AND|OR|NOT|BETWEEN|CASE|WHEN|THEN|ELSE|END"
+              + "|IS|NULL|TRUE|FALSE|INTERVAL|ORDER|ASC|DESC|LIMIT|PARTITION|INNER|LEFT|RIGHT|FULL|CROSS");
+
+  private static final String UNIT =
+      "(MICRO|MILLI)?SECOND|MINUTE|HOUR|DAY|(ISO)?WEEK|MONTH|QUARTER|(ISO)?YEAR";
+
+  /** Deeper queries are not read, so that no recursion overflows the stack. */
+  private static final int MAX_DEPTH = 100;
+
+  /** Returns the outermost tokens. There are none if the parentheses do not match. */
+  static List<Token> read(SqlText sql) {
+    Deque<List<Token>> outer = new ArrayDeque<>();
+    List<Token> tokens = new ArrayList<>();
+    Matcher found = TOKEN.matcher(sql.code());
+    while (found.find() && outer.size() < MAX_DEPTH) {
+      String text =
+          sql.toString()
+              .substring(found.start(), found.end())
+              .replace("`", "")
+              .toUpperCase(Locale.ROOT);
+      if (found.group().equals("(") || found.group().equals("[")) {
+        boolean isCall =
+            text.equals("(") && !tokens.isEmpty() && tokens.get(tokens.size() - 1).isName();
+        Token name = isCall ? tokens.remove(tokens.size() - 1) : new Token("", found.start(), null);
+        List<Token> inside = new ArrayList<>();
+        tokens.add(new Token(name.name(), name.position, inside));
+        outer.push(tokens);
+        tokens = inside;
+      } else if (found.group().equals(")") || found.group().equals("]")) {
+        if (outer.isEmpty()) {
+          return List.of();
+        }
+        tokens = outer.pop();
+      } else {
+        boolean isUnit = text.matches(UNIT) && expectsUnit(tokens, outer.peek());
+        boolean isQuoted = found.group().startsWith("`") && KEYWORD.matcher(text).matches();
+        tokens.add(new Token((isUnit ? "#" : isQuoted ? "_" : "") + text, found.start(), null));
+      }
+    }
+    return outer.isEmpty() ? tokens : List.of();
+  }
+
+  private static boolean expectsUnit(List<Token> before, List<Token> outer) {
+    String function = outer == null ? "" : outer.get(outer.size() - 1).text;
+    if (function.matches(".*_(TRUNC|DIFF)|LAST_DAY|EXTRACT")) {
+      int argument = function.equals("EXTRACT") ? 0 : function.endsWith("_DIFF") ? 2 : 1;
+      return before.stream().filter(token -> token.is(",")).count() == argument;
+    }
+    List<Token> last = before.subList(Math.max(0, before.size() - 3), before.size());
+    return last.stream().anyMatch(token -> token.is("INTERVAL"));
+  }
+
+  /** Whether the text matches a regular expression. */
+  boolean is(String pattern) {
+    return text.matches(pattern);
+  }
+
+  /** Whether it can name a column or a table. */
+  boolean isName() {
+    return inside == null && is("[A-Z_].*") && !KEYWORD.matcher(text).matches();
+  }
+
+  /** The last part of a path. */
+  String name() {
+    return text.substring(text.lastIndexOf('.') + 1);
+  }
+
+  /** The first part of a path, or nothing for a single name. */
+  String qualifier() {
+    return text.substring(0, Math.max(0, text.indexOf('.')));
+  }
+
+  /** Whether the parentheses contain a query. */
+  boolean isQuery() {
+    return inside != null
+        && !inside.isEmpty()
+        && (inside.get(0).is("SELECT|WITH|FROM")
+            || (inside.get(0).text.isEmpty()
+                && inside.get(0).isQuery()
+                && (inside.size() == 1 || inside.get(1).is("UNION|INTERSECT|EXCEPT|ORDER|LIMIT"))));
+  }
+
+  /** Splits at the tokens that match, and leaves out empty parts. */
+  static List<List<Token>> split(List<Token> tokens, String separator) {
+    List<List<Token>> parts = new ArrayList<>();
+    int start = 0;
+    for (int i = 0; i <= tokens.size(); i++) {
+      if (i == tokens.size() || tokens.get(i).is(separator)) {
+        parts.add(tokens.subList(start, i));
+        start = i + 1;
+      }
+    }
+    parts.removeIf(List::isEmpty);
+    return parts;
+  }
+
+  /** Returns the size of the list if no token matches. */
+  static int indexOf(List<Token> tokens, Predicate<Token> wanted) {
+    return (int) tokens.stream().takeWhile(wanted.negate()).count();
+  }
+}
