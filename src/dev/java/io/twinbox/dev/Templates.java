@@ -4,6 +4,8 @@ import static java.util.Map.entry;
 
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import io.twinbox.local.bigquery.LocalBigQuery;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -70,6 +72,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     write("query.sql", topicDir().resolve("query.sql"));
     write("schema.json", topicDir().resolve(table + ".schema.json"));
     write("rows.csv", topicDir().resolve(table + ".csv"));
+    writeQueryTest();
   }
 
   void writeConsumer() throws IOException {
@@ -78,6 +81,26 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     write("store.sql", consumerDir().resolve("store.sql"));
     write("business-tables.sql", consumerDir().resolve("business-tables.sql"));
     write("test.yaml", consumerDir().resolve(consumer + ".test.yaml"));
+    writeQueryTest();
+  }
+
+  /** That test would fail with edited files, or on a machine without the local BigQuery. */
+  private void writeQueryTest() throws IOException {
+    if (consumer != null
+        && LocalBigQuery.MISSING == null
+        && isUnedited(topicDir(), "query.sql")
+        && isUnedited(consumerDir(), "store.sql")) {
+      write("query.test.yaml", consumerDir().resolve("query.test.yaml"));
+    }
+  }
+
+  private boolean isUnedited(Path folder, String template) {
+    Path file = folder.resolve(template);
+    return Files.exists(file) && TopicFile.read(file).equals(read(template));
+  }
+
+  private String read(String template) {
+    return fill(SqlResources.read("io/twinbox/dev/templates/" + template));
   }
 
   void write(String template, Path file) throws IOException {
@@ -85,7 +108,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
       return;
     }
     Files.createDirectories(file.getParent());
-    Files.writeString(file, fill(SqlResources.read("io/twinbox/dev/templates/" + template)));
+    Files.writeString(file, read(template));
     reported.add(file);
     out.println("Created " + file.normalize());
   }

@@ -163,20 +163,20 @@ class DevCommandsTest implements LocalBackends {
     assertThat(run(2, "add ../x --project DIR")).contains("cannot be a name");
     assertThat(project.resolve("README.md")).hasContent("A service");
     Files.writeString(
-        project.resolve("topics/orders/ledger/query.test.yaml"),
+        project.resolve("topics/orders/ledger/given.test.yaml"),
         """
         - name: The query is that of the topic above
           given: {shop.orders: [{id: A, type: created, amount: 1.50}]}
           expect: {ledger_orders: [{id: A, amount: 1.50}]}
         """);
 
-    assertThat(run(0, "test DIR")).endsWith("\n5 passed\n");
+    assertThat(run(0, "test DIR")).doesNotContain("warning").endsWith("\n6 passed\n");
 
     edit("orders/query.sql", "event.type AS", "event.typ AS");
     edit("stock-moves/ledger/store.sql", "(id,", "(di,");
     assertThat(run(1, "check DIR").lines())
         .satisfiesExactly(
-            query -> assertThat(query).startsWith("orders/query.sql:5:").contains("typ"),
+            query -> assertThat(query).startsWith("orders/query.sql:7:").contains("typ"),
             ledger -> assertThat(ledger).isEqualTo("orders/ledger: no mistakes found"),
             topic -> assertThat(topic).isEqualTo("stock-moves: no mistakes found"),
             sql -> assertThat(sql).startsWith("stock-moves/ledger/store.sql:2: column \"di\""));
