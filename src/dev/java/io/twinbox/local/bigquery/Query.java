@@ -1,6 +1,8 @@
 package io.twinbox.local.bigquery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.Message;
 import com.google.zetasql.AnalyzerOptions;
 import com.google.zetasql.AnyResolvedExprProto;
@@ -45,6 +47,7 @@ final class Query {
 
   private final EvaluateQueryRequest query;
   private final Map<String, List<TableData.Row>> inputs = new HashMap<>();
+  private final SetMultimap<String, Long> columnsRead = HashMultimap.create();
   private final boolean rowByRow;
 
   Query(String sql, JsonNode parameters, Collection<Table> tables) {
@@ -81,6 +84,7 @@ final class Query {
       Table table = read.get(scan.getTable().getName());
       requirePartitionFilter(table, statement);
       inputs.put(table.name, table.rows());
+      columnsRead.putAll(table.name, scan.getColumnIndexListList());
       for (TableData.Row row : inputs.get(table.name)) {
         for (long column : scan.getColumnIndexListList()) {
           bytes += row.getCell((int) column).getSerializedSize();
@@ -160,7 +164,9 @@ final class Query {
   List<TableData.Row> run() {
     if (!rowByRow) {
       Map<String, TableData> tables = new HashMap<>();
-      inputs.forEach((name, rows) -> tables.put(name, data(rows)));
+      inputs.forEach(
+          (name, rows) ->
+              tables.put(name, data(rows.stream().map(row -> onlyRead(name, row)).toList())));
       if (tables.values().stream().mapToLong(TableData::getSerializedSize).sum() > MAX_BYTES) {
         throw ApiError.invalidQuery(
             "The local BigQuery can sort, join or group at most 4 MB of rows. Give it fewer rows");
@@ -182,6 +188,17 @@ final class Query {
     }
     result.addAll(GoogleSql.get().evaluate(query, Map.of(table, data(part))).getRowList());
     return result;
+  }
+
+  /** Sets the other columns to NULL, so that more rows fit. */
+  private TableData.Row onlyRead(String table, TableData.Row row) {
+    TableData.Row.Builder smaller = row.toBuilder();
+    for (int column = 0; column < row.getCellCount(); column++) {
+      if (!columnsRead.containsEntry(table, (long) column)) {
+        smaller.setCell(column, row.getCell(column).getDefaultInstanceForType());
+      }
+    }
+    return smaller.build();
   }
 
   private static TableData data(List<TableData.Row> rows) {

@@ -9,6 +9,7 @@ import com.google.zetasql.Value;
 import com.google.zetasql.ZetaSQLValue.ValueProto;
 import io.twinbox.local.bigquery.Faults.Call;
 import java.math.BigDecimal;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -308,6 +309,11 @@ final class RestApi {
       case TYPE_BOOL -> Boolean.toString(value.getBoolValue());
       case TYPE_DOUBLE -> Double.toString(value.getDoubleValue());
       case TYPE_NUMERIC -> value.getNumericValue().toPlainString();
+      case TYPE_BIGNUMERIC -> value.getBigNumericValue().toPlainString();
+      case TYPE_DATE -> value.getLocalDateValue().toString();
+      case TYPE_TIME -> DateTimeFormatter.ISO_LOCAL_TIME.format(value.getLocalTimeValue());
+      case TYPE_DATETIME ->
+          DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(value.getLocalDateTimeValue());
       case TYPE_TIMESTAMP -> {
         long micros = value.getTimestampUnixMicros();
         yield int64Timestamps
@@ -315,8 +321,8 @@ final class RestApi {
             : BigDecimal.valueOf(micros, 6).toPlainString();
       }
       default ->
-          throw new ApiError(
-              501, "notImplemented", "A result of this type is not supported: " + type);
+          throw ApiError.invalidQuery(
+              "The local BigQuery cannot return a column of the type " + type);
     };
   }
 }
