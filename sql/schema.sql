@@ -825,6 +825,11 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
 --   nightly run is expected.
 --   Defined in V33.
 
+-- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
+--   The events that a consumer has still to apply, as far as this database knows: queued, in Pub/Sub or stored. One is stuck
+--   if it, or another of its ordering key, is dead or has failed three times.
+--   Defined in V32.
+
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.
 --   Defined in V18, V27.

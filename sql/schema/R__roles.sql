@@ -34,7 +34,7 @@ BEGIN
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
-        'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record')
+        'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.

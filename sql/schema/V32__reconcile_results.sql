@@ -43,3 +43,42 @@ AS $$
 $$;
 
 COMMENT ON FUNCTION reconcile_record(jsonb) IS 'Adds a row to reconcile_result.';
+
+CREATE FUNCTION reconcile_unapplied(its_topic text, its_consumer text, key_parts text)
+RETURNS TABLE (created_at timestamptz, stuck boolean)
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+  SELECT o.created_at, bool_or(q.due_at = 'infinity' OR q.attempts >= 3) OVER (PARTITION BY coalesce('key:' || q.ordering_key, CAST(seq AS text)))
+  FROM pubsub_outbox_queue AS q
+  JOIN pubsub_outbox AS o USING (seq)
+  WHERE q.topic_name = its_topic
+  UNION ALL
+  -- After 15 minutes, an event counts as lost.
+  SELECT o.created_at, false
+  FROM pubsub_outbox_done AS d
+  JOIN pubsub_outbox AS o USING (id)
+  CROSS JOIN LATERAL (
+    SELECT CASE key_parts
+             WHEN 'attributes.outbox_id' THEN CAST(id AS text)
+             ELSE inbox_message_key(key_parts, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json), d.message_id)
+           END AS key
+    OFFSET 0) AS message
+  WHERE d.topic_name = its_topic AND d.message_id IS NOT NULL AND d.done_at > now() - interval '15 minutes'
+    AND message.key IS NOT NULL
+    AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = message.key)
+    AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || message.key)
+  UNION ALL
+  -- An event of another database may have waited there before it was published.
+  SELECT coalesce(o.created_at, coalesce(l.published_at, l.last_dead_at) - interval '1 hour'),
+         bool_or(l.due_at IS NOT NULL AND NOT l.replay AND (l.due_at = 'infinity' OR l.failures >= 3))
+           OVER (PARTITION BY coalesce('key:' || l.ordering_key, CAST(l.id AS text)))
+  FROM transactional_inbox_dead_letter AS l
+  LEFT JOIN pubsub_outbox AS o ON o.id = inbox_event_id(l.attributes)
+  WHERE l.consumer = its_consumer AND l.discarded_at IS NULL
+    AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = l.idempotency_key);
+$$;
+
+COMMENT ON FUNCTION reconcile_unapplied(text, text, text) IS
+  'The events that a consumer has still to apply, as far as this database knows: queued, in Pub/Sub or stored. One is stuck if it, or another of its ordering key, is dead or has failed three times.';

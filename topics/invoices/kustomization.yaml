@@ -11,3 +11,5 @@ configMapGenerator:
       - update-balance.sql
       - recompute-balance.operation.sql
       - ledger.metric.sql
+      - ledger.totals.bigquery.sql
+      - ledger.totals.postgres.sql

@@ -74,6 +74,14 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   @Override
+  public Map<String, Object> bigQueryOfRun(DataSource database) {
+    String url = Backends.bigQueryOf(database);
+    return url == null
+        ? Map.of()
+        : Map.of("google.cloud.project", Backends.PROJECT, "bigquery.emulator.host", url);
+  }
+
+  @Override
   public void checkRows(Path folder) {
     try (LocalBigQuery empty = LocalBigQuery.start(Backends.PROJECT)) {
       SourceTables.load(List.of(folder), empty);

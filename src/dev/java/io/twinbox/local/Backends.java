@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -45,6 +46,8 @@ public final class Backends implements AutoCloseable {
     if (bigQuery != null) {
       SourceTables.load(
           folders.stream().filter(f -> f.has("query.sql")).map(Folder::dir).toList(), bigQuery);
+      jdbc.execute(
+          "ALTER DATABASE postgres SET twinbox.local_bigquery = '%s'".formatted(bigQuery.url()));
     }
     folders.stream()
         .map(Folder::pubSubTopic)
@@ -62,6 +65,12 @@ public final class Backends implements AutoCloseable {
                 .build());
       }
     }
+  }
+
+  /** Returns the address of a run's BigQuery, or null. Commands find it in the run's database. */
+  public static String bigQueryOf(DataSource database) {
+    return new JdbcTemplate(database)
+        .queryForObject("SELECT current_setting('twinbox.local_bigquery', true)", String.class);
   }
 
   private void createTables(List<Path> dirs) {

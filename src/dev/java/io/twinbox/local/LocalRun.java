@@ -1,14 +1,19 @@
 package io.twinbox.local;
 
+import io.twinbox.TwinboxApplication;
+import io.twinbox.command.Commands;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.TopicFile;
 import java.io.PrintWriter;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
+import picocli.CommandLine;
 
 /**
  * Twinbox on one machine: {@code mvn -q spring-boot:test-run}. It is the command {@code run} with
@@ -114,19 +119,17 @@ public final class LocalRun implements ProjectRun.Guide {
     System.out.printf(
         "%n%,d of %,d deliveries were duplicates, made on purpose.%n",
         deliveries - applied, deliveries);
-    if (!hasLedger(jdbc)) {
+    if (backends.bigQuery == null) {
+      System.out.println("Without BigQuery, there is nothing to compare the ledger with.");
       return true;
     }
-    BigDecimal invoiced = InvoicesSample.sumOfTotals(rows);
-    BigDecimal posted =
-        jdbc.queryForObject("SELECT coalesce(sum(total), 0) FROM ledger_entry", BigDecimal.class);
-    boolean right = invoiced.compareTo(posted) == 0;
-    System.out.printf(
-        "%s: %,.2f EUR in %s, %,.2f EUR in the ledger.%n",
-        right ? "Reconciled" : "DIFFERENT",
-        invoiced,
-        backends.bigQuery != null ? "BigQuery" : "the service",
-        posted);
+    String[] command = {"reconcile", dir.toString(), "--from=2026-01-01"};
+    System.out.printf("%n$ twinbox %s%n", String.join(" ", command));
+    Environment local = TopicSettings.read(dir, new HashMap<>(backends.settings()));
+    CommandLine line = Commands.line(local, TwinboxApplication::run, null);
+    line.setOut(new PrintWriter(System.out, true));
+    boolean right = line.execute(command) == 0;
+    System.out.println();
     return right;
   }
 }

@@ -93,7 +93,7 @@ public final class Commands {
     }
   }
 
-  static CommandLine line(
+  public static CommandLine line(
       Environment environment, Consumer<String[]> application, LocalBackends local) {
     CommandLine line = new CommandLine(new Commands());
     // From the jar's manifest.
@@ -106,7 +106,7 @@ public final class Commands {
     line.addSubcommand(new TestCommand(environment, local));
     line.addSubcommand(new BackfillCommand(application));
     line.addSubcommand(new RehearseCommand(environment));
-    line.addSubcommand(new ReconcileCommand(environment));
+    line.addSubcommand(new ReconcileCommand(environment, local));
     line.addSubcommand(new RestoreCommand(environment));
     line.addSubcommand(new HistoryCommand(environment));
     for (SqlFile file : SqlFile.readAll("operation", environment)) {

@@ -48,8 +48,12 @@ final class Databases {
     return dataSource(url, "spring.datasource");
   }
 
+  boolean hasSeparateInbox() {
+    return StringUtils.hasText(inboxUrl);
+  }
+
   Connection connectToInbox() throws SQLException {
-    if (!StringUtils.hasText(inboxUrl)) {
+    if (!hasSeparateInbox()) {
       return primary().getConnection();
     }
     try {
@@ -88,7 +92,7 @@ final class Databases {
    * database they are copied into temporary tables, which hide the tables of the same name.
    */
   void exposeInboxTo(Connection outbox, Instant since) throws SQLException, IOException {
-    if (!StringUtils.hasText(inboxUrl)) {
+    if (!hasSeparateInbox()) {
       return;
     }
     try (Connection inbox = connectToInbox()) {

@@ -16,6 +16,11 @@ public interface LocalBackends {
   /** Returns the settings for the local BigQuery, or none if this machine cannot run it. */
   Map<String, Object> bigQuery();
 
+  /**
+   * Returns the settings for the BigQuery of the local run, or none if this is another database.
+   */
+  Map<String, Object> bigQueryOfRun(DataSource database);
+
   /** Loads the sample rows for a folder's query, and throws if they are invalid. */
   void checkRows(Path folder);
 

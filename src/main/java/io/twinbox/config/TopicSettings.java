@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.camel.spi.PropertiesSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 
 /** A folder's settings, as a source for the placeholders of routes that are checked or tested. */
@@ -27,6 +29,14 @@ public record TopicSettings(Environment environment) implements PropertiesSource
         .addFirst(new MapPropertySource("topic", Map.of("twinbox.topic-dir", topicDir.toString())));
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
     return environment;
+  }
+
+  /** Returns these settings, with some that override them. */
+  public static Environment with(Environment settings, Map<String, Object> others) {
+    MutablePropertySources sources =
+        new MutablePropertySources(((ConfigurableEnvironment) settings).getPropertySources());
+    sources.addFirst(new MapPropertySource("overrides " + sources.size(), others));
+    return new AbstractEnvironment(sources) {};
   }
 
   /** Returns the folder of the topic or consumer that these settings are for. */

@@ -79,7 +79,7 @@ final class DeployedFiles {
         .filter(
             name ->
                 NEEDED.contains(name)
-                    || name.matches(".+\\.(operation|metric)\\.sql")
+                    || name.matches(".+\\.(operation|metric|totals\\.(bigquery|postgres))\\.sql")
                     || routes.indexOf("/" + name) >= 0)
         .toList();
   }

@@ -47,10 +47,18 @@ public final class QueryRunner {
   public QueryRunner(Environment settings, String readLess) {
     this(
         BigQueryConfiguration.client(
-            settings.getRequiredProperty("google.cloud.project"),
-            settings.getRequiredProperty("bigquery.emulator.host")),
+            project(settings), settings.getRequiredProperty("bigquery.emulator.host")),
         settings.getProperty("topic.name", ""),
         readLess);
+  }
+
+  private static String project(Environment settings) {
+    String project = settings.getProperty("google.cloud.project", "");
+    if (project.isBlank()) {
+      throw new IllegalArgumentException(
+          "BigQuery cannot be queried, because GOOGLE_CLOUD_PROJECT is not set.");
+    }
+    return project;
   }
 
   /**

@@ -50,6 +50,11 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Override
+  public Map<String, Object> bigQueryOfRun(DataSource database) {
+    return Map.of();
+  }
+
+  @Override
   public void checkRows(Path folder) {
     new TwinboxDev().checkRows(folder);
   }

@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +181,20 @@ class ReconcileCommandTest extends TwinboxTest {
   }
 
   @Test
+  void aChangedPayloadThatWasNotSentIsAFaultUntilItIsAccepted() {
+    String emit = "SELECT outbox_put('orders', ?, event_key => 'INV-1')";
+    UUID event = jdbc.queryForObject(emit, UUID.class, "100");
+    jdbc.queryForList(emit, "175");
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", event.toString());
+
+    assertThat(reconcile(settings())).isEqualTo(1);
+    assertThat(output.toString()).contains("1  changed", "INV-1", "accept-changed");
+
+    jdbc.queryForList("SELECT produce_accept_changed(ARRAY[?], 'corrected')", event);
+    assertThat(reconcile(settings())).isZero();
+  }
+
+  @Test
   void anInboxWithOtherKeysIsNotComparedWithTheOutbox() {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", id("a CloudEvent"));
     MockEnvironment settings = settings().withProperty("twinbox.consume.key", "attributes.ce-id");
@@ -284,7 +299,7 @@ class ReconcileCommandTest extends TwinboxTest {
 
   private int reconcile(MockEnvironment settings, String... options) {
     output.getBuffer().setLength(0);
-    CommandLine line = new CommandLine(new ReconcileCommand(settings));
+    CommandLine line = new CommandLine(new ReconcileCommand(settings, null));
     line.setOut(new PrintWriter(output));
     line.setErr(new PrintWriter(new StringWriter()));
     return line.execute(StringUtils.addStringToArray(options, "--from=" + FROM));

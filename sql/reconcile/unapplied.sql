@@ -1,0 +1,5 @@
+-- Counts the events that are on their way to a consumer, and those that are stuck. All events from before "since" have settled.
+SELECT count(*) FILTER (WHERE NOT stuck) AS moving,
+       count(*) FILTER (WHERE stuck) AS stuck,
+       least(now(), min(created_at) FILTER (WHERE NOT stuck)) AS since
+FROM reconcile_unapplied(:topic, :consumer, :key_parts)

@@ -1,0 +1,154 @@
+package io.twinbox.command;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import io.twinbox.command.Reconciliation.State;
+import io.twinbox.reconcile.Amount;
+import io.twinbox.reconcile.Balance;
+import io.twinbox.reconcile.Comparison;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.util.StringUtils;
+
+/**
+ * Prints what reconcile has found.
+ *
+ * @param limit how many differences to show as text
+ * @param isLog whether to leave out the groups, which may name people
+ */
+record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
+
+  void print(ReconciledFolder folder) {
+    // Each consumer's inbox follows under its own folder.
+    printStates(
+        folder.states.stream()
+            .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)
+            .toList());
+    Stream.ofNullable(folder.error).forEach(out::println);
+    folder.notes.forEach(note -> Table.wrap(out, "", note, 1));
+    folder.balances.forEach(this::printBalance);
+  }
+
+  void printStates(List<State> states) {
+    for (State state : states) {
+      out.printf("%,12d  %s%n", state.events(), state.state());
+      String indent = " ".repeat(14);
+      long more = state.names().isEmpty() ? 0 : state.named() - state.names().size();
+      String names =
+          String.join(", ", state.names()) + (more > 0 ? " and %,d more".formatted(more) : "");
+      Stream.of(state.nextStep(), names)
+          .filter(StringUtils::hasText)
+          .forEach(text -> Table.wrap(out, indent, text, indent.length()));
+      if (state.repair() != null) {
+        // In one line, to be copied.
+        out.println(indent + state.repair());
+      }
+    }
+  }
+
+  void printBalance(Balance balance) {
+    Comparison amounts = balance.comparison();
+    String result = StringUtils.capitalize(balance.result().toString());
+    if (balance.result() == Balance.Result.FAILED) {
+      out.printf("%n%s: %s%n%s%n", result, balance.name(), balance.reason());
+      return;
+    }
+    String groups = "%,d group%s".formatted(amounts.groups(), amounts.groups() == 1 ? "" : "s");
+    out.printf(
+        "%n%s: %s, %s, from %s until %s%n",
+        result,
+        balance.name(),
+        amounts.differing() == 0 ? groups : "%,d of %s".formatted(amounts.differing(), groups),
+        balance.since(),
+        balance.until());
+    if (balance.reason() != null) {
+      Table.wrap(out, "", balance.reason(), 1);
+    }
+    printAmounts(amounts.totals());
+    if (amounts.differing() > 0 && isLog) {
+      out.println("The console's overview shows the groups that differ.");
+    } else if (amounts.differing() > 0) {
+      List<Amount> differences = amounts.firstDifferences(limit + 1L);
+      out.println();
+      printAmounts(differences.subList(0, Math.min(limit, differences.size())));
+      if (differences.size() > limit) {
+        out.println("There are more. --csv=FILE writes all differences.");
+      }
+    }
+  }
+
+  private void printAmounts(List<Amount> amounts) {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Amount amount : amounts) {
+      Map<String, Object> row = new LinkedHashMap<>();
+      amount.group().forEach((name, value) -> row.put(name, Objects.toString(value, "(null)")));
+      // In capitals, so that they cannot be the name of a group's column.
+      row.put("Column", amount.column());
+      row.put("BigQuery", number(amount.bigQuery()));
+      row.put("PostgreSQL", number(amount.postgres()));
+      row.put("Difference", number(amount.difference()));
+      rows.add(row);
+    }
+    if (!rows.isEmpty()) {
+      Table.print(out, rows);
+    }
+  }
+
+  private static Table.Figure number(BigDecimal amount) {
+    return new Table.Figure(
+        amount == null
+            ? "(none)"
+            : String.format(Locale.ROOT, "%,." + amount.scale() + "f", amount));
+  }
+
+  /** Streams the differences, of which there may be millions. */
+  void printJson(List<ReconciledFolder> folders) throws IOException {
+    JsonGenerator json =
+        new ObjectMapper()
+            .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
+            .createGenerator(out)
+            .useDefaultPrettyPrinter();
+    json.writeStartArray();
+    for (ReconciledFolder folder : folders) {
+      json.writeStartObject();
+      json.writeStringField("folder", folder.dir.toString());
+      json.writeStringField("error", folder.error);
+      json.writeObjectField("notes", folder.notes);
+      json.writeObjectField("events", folder.states);
+      json.writeArrayFieldStart("amounts");
+      for (Balance balance : folder.balances) {
+        json.writeStartObject();
+        for (Map.Entry<String, Object> field : balance.summary().entrySet()) {
+          json.writeObjectField(field.getKey(), field.getValue());
+        }
+        json.writeArrayFieldStart("differences");
+        balance.comparison().forEachDifference(isLog ? 0 : Long.MAX_VALUE, a -> write(a, json));
+        json.writeEndArray();
+        json.writeEndObject();
+      }
+      json.writeEndArray();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.flush();
+    out.println();
+  }
+
+  private static void write(Amount amount, JsonGenerator json) {
+    try {
+      json.writeObject(amount);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.twinbox.reconcile;
+
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Two statements in a consumer's folder that must return the same totals. */
+public record Pair(Path folder, String name) {
+
+  private static final String BIGQUERY = ".totals.bigquery.sql";
+  private static final String POSTGRES = ".totals.postgres.sql";
+
+  /** Returns a folder's pairs, including those that lack a file. */
+  public static List<Pair> in(Path folder) {
+    return Folders.list(folder, "[!.]*{%s,%s}".formatted(BIGQUERY, POSTGRES)).stream()
+        .map(
+            file ->
+                new Pair(folder, Folders.name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", "")))
+        .distinct()
+        .toList();
+  }
+
+  Path bigQuery() {
+    return folder.resolve(name + BIGQUERY);
+  }
+
+  Path postgres() {
+    return folder.resolve(name + POSTGRES);
+  }
+
+  /** Finds the mistakes that can be found without running the statements. */
+  public List<Finding> check() {
+    String existing = (Files.exists(bigQuery()) ? bigQuery() : postgres()).toString();
+    if (!Folders.hasHandler(folder)) {
+      return List.of(
+          new Finding(
+              existing,
+              1,
+              "totals are compared for a consumer, and this folder has no handle.camel.yaml",
+              "Move both files of the pair to the consumer's folder."));
+    }
+    return Stream.of(bigQuery(), postgres())
+        .filter(file -> !Files.exists(file))
+        .map(
+            file ->
+                new Finding(
+                    existing,
+                    1,
+                    "there is nothing to compare these totals with",
+                    "Add %s.".formatted(Folders.name(file))))
+        .toList();
+  }
+}

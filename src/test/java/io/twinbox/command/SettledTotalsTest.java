@@ -1,0 +1,174 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * produce ran three hours ago, and five minutes ago. The first run's row is booked. The second
+ * run's event is held at one step after another.
+ */
+@Tag("slow")
+class SettledTotalsTest extends TotalsTestBase {
+
+  private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+  private UUID event;
+
+  @BeforeEach
+  void runTwice() throws Exception {
+    row("early", "EUR", "10", "10", ago(300).toString());
+    row("late", "EUR", "5", null, ago(120).toString());
+    produceRun("", 180);
+    produceRun("", 5);
+    event = put("{\"id\": \"late\"}");
+    jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", ago(5).toString());
+  }
+
+  private Instant ago(long minutes) {
+    return now.minus(Duration.ofMinutes(minutes));
+  }
+
+  private void produceRun(String backfill, int minutesAgo) {
+    jdbc.update(
+        """
+        INSERT INTO produce_run (topic_name, source, backfill, started_at, finished_at, watermark, since, until, max_bytes_billed)
+        SELECT 'orders', 'usage', ?, at, at + interval '1 s', at - interval '6 h', at - interval '7 h', '9000-01-01', 1
+        FROM CAST(? AS timestamptz) AS at
+        """,
+        backfill,
+        ago(minutesAgo).toString());
+  }
+
+  private void publish() {
+    jdbc.execute(
+        """
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT id, topic_name, source, payload_hash, 'm' FROM pubsub_outbox
+        """);
+  }
+
+  private void store(JdbcTemplate inbox, String key, int failures) {
+    inbox.update(
+        """
+        INSERT INTO transactional_inbox_dead_letter
+          (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, failures, due_at, ordering_key, published_at)
+        VALUES ('ledger', ?, 'm', '', json_build_object('outbox_id', ?), 'no account', 1, ?, now(), 'C1', now())
+        """,
+        key,
+        event,
+        failures);
+  }
+
+  private void assertResult(String result, Instant until, String... options) {
+    String[] all = new String[options.length + 1];
+    System.arraycopy(options, 0, all, 1, options.length);
+    all[0] = "--json";
+    int exitCode = reconcile(all);
+    assertThat(balance().path("result").asText()).as("%s %s", out, err).isEqualTo(result);
+    assertThat(exitCode)
+        .isEqualTo(result.equals("balanced") ? 0 : result.equals("different") ? 1 : 4);
+    if (until != null) {
+      assertThat(balance().get("until").asText()).isEqualTo(until.toString());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
+  void theSpanEndsBeforeAnEventOnItsWayAndACentBeforeItIsFound(String keyParts) throws Exception {
+    topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
+    String key = keyParts.equals("payload.id") ? "late" : event.toString();
+    assertResult("balanced", ago(240));
+    assertResult("not final", now, "--until=" + now);
+    publish();
+    assertResult("balanced", ago(240));
+    store(jdbc, key, 1);
+    assertResult("balanced", ago(240));
+
+    jdbc.execute("UPDATE booking SET amount = 10.01");
+    assertResult("different", ago(240));
+
+    jdbc.execute("UPDATE booking SET amount = 10; DELETE FROM transactional_inbox_dead_letter");
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", key);
+    assertResult("different", ago(65));
+    row("late", "EUR", null, "5", ago(120).toString());
+    assertResult("balanced", ago(65));
+    assertResult("balanced", now, "--until=" + now);
+  }
+
+  @Test
+  void aMessageThatKeepsFailingHidesNoCentAndNeitherDoThoseBehindIt() throws Exception {
+    row("after it", "EUR", "1", "1.01", ago(90).toString());
+    publish();
+    store(jdbc, event.toString(), 3);
+    store(jdbc, "behind", 0);
+
+    assertResult("different", ago(65));
+
+    assertThat(balance().get("differences").findValuesAsText("difference"))
+        .containsExactly("0.01", "-5");
+    assertThat(balance().get("reason").asText()).contains("keep failing are missing: 2");
+  }
+
+  @Test
+  void theEventsOfABackfillMayBeFromAnyTimeOfItsStep() throws Exception {
+    produceRun("a range", 5);
+    row("backfilled", "EUR", "1", null, ago(400).toString());
+    row("before it", "EUR", "1", "1", ago(500).toString());
+
+    assertResult("balanced", ago(425));
+  }
+
+  @Test
+  void aLedgerThatBalancedDaysAgoIsNotBalancedNow() throws Exception {
+    row("old", "EUR", "1", "1", ago(10_000).toString());
+    jdbc.execute(
+        "UPDATE produce_run SET started_at = started_at - interval '72 h', finished_at = finished_at - interval '72 h'");
+
+    assertResult("not final", ago(65 + 72 * 60));
+  }
+
+  @Test
+  void nothingHasSettledBeforeTheFirstRunsEventsHaveArrived() throws Exception {
+    jdbc.execute("DELETE FROM produce_run WHERE started_at < now() - interval '1 h'");
+
+    assertResult("not final", null);
+  }
+
+  @Test
+  void aConsumerWithADatabaseOfItsOwnIsComparedWithOrWithoutTheOutbox() throws Exception {
+    String inboxUrl = createDatabase();
+    JdbcTemplate inbox = new JdbcTemplate(dataSource(inboxUrl));
+    inbox.execute(
+        "CREATE TABLE booking (customer text, currency text, amount numeric, arrived timestamptz)");
+    inbox.update(
+        "INSERT INTO booking VALUES ('early', 'EUR', 10, CAST(? AS timestamptz)), ('old', 'EUR', 1, CAST(? AS timestamptz))",
+        ago(300).toString(),
+        ago(3_000).toString());
+    row("old", "EUR", "1", null, ago(3_000).toString());
+    publish();
+    topicFile(
+        "topic.properties",
+        PROPERTIES
+            + "twinbox.reconcile.inbox.username=postgres\ntwinbox.reconcile.inbox.password=postgres\ntwinbox.reconcile.inbox.url="
+            + inboxUrl);
+    assertResult("balanced", ago(240));
+
+    topicFile("topic.properties", PROPERTIES);
+    settings.put("spring.datasource.url", inboxUrl);
+    inbox.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", event.toString());
+    assertResult("balanced", null);
+    assertThat(balance().at("/totals/0/bigquery").asText()).isEqualTo("1");
+    assertThat(inbox.queryForObject("SELECT count(*) FROM reconcile_result", Long.class))
+        .isEqualTo(2);
+  }
+}

@@ -1,0 +1,183 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class TotalsTest extends TotalsTestBase {
+
+  private static final String FROM = "--from=2026-01-01";
+  private static final String UNTIL = "--until=2026-02-01";
+  private static final String JANUARY = "2026-01-15T00:00:00Z";
+
+  @Test
+  void aCentAndGroupsOnOneSideAreFoundPrintedAndRecorded() throws Exception {
+    row("equal", "EUR", "10.50", "10.5000", JANUARY);
+    row("cent", "EUR", "12345678901234567890.12", "12345678901234567890.13", JANUARY);
+    row("=1+1", "USD", "7", null, JANUARY);
+    row("007", "USD", null, "7", JANUARY);
+    row("later", "EUR", "1", null, "2026-02-01T00:00:00Z");
+    Path csv = topicDir.resolve("differences.csv");
+
+    assertThat(reconcile(FROM, UNTIL, "--csv=" + csv)).as("%s", err).isOne();
+
+    assertThat(out.toString())
+        .endsWith(
+            """
+            Different: revenue, 3 of 4 groups, from 2026-01-01T00:00:00Z until 2026-02-01T00:00:00Z
+            currency  Column                       BigQuery                     PostgreSQL  Difference
+            EUR       total   12,345,678,901,234,567,900.62  12,345,678,901,234,567,900.63        0.01
+            USD       total                               7                              7           0
+
+            customer  currency  Column                       BigQuery                     PostgreSQL  Difference
+            007       USD       total                          (none)                              7           7
+            =1+1      USD       total                               7                         (none)          -7
+            cent      EUR       total   12,345,678,901,234,567,890.12  12,345,678,901,234,567,890.13        0.01
+            """);
+    assertThat(Files.readAllLines(csv))
+        .containsExactly(
+            "\uFEFFconsumer,totals,result,\"customer\",\"currency\",column,bigquery,postgres,difference",
+            "\"ledger\",\"revenue\",\"different\",\"'007\",\"USD\",\"total\",,7,7",
+            "\"ledger\",\"revenue\",\"different\",\"'=1+1\",\"USD\",\"total\",7,,-7",
+            "\"ledger\",\"revenue\",\"different\",\"cent\",\"EUR\",\"total\",12345678901234567890.12,12345678901234567890.13,0.01");
+    assertThat(
+            jdbc.queryForList(
+                "SELECT concat_ws(' ', consumer, name, result, scheduled, differing, totals #>> '{0,difference}', examples #>> '{2,group,customer}') FROM reconcile_result",
+                String.class))
+        .containsExactly("ledger revenue different f 3 0.01 cent");
+
+    assertThat(reconcile(FROM, UNTIL, "--json", "--limit=1")).isOne();
+    assertThat(balance().get("differences").findValuesAsText("difference"))
+        .containsExactly("7", "-7", "0.01");
+
+    assertThat(reconcile(FROM, UNTIL, "--scheduled")).isOne();
+    assertThat(out + " " + err).contains("0.01").doesNotContain("cent");
+    assertThat(count("reconcile_result WHERE scheduled")).isOne();
+  }
+
+  @Test
+  void groupsMatchWhateverTheirTextAndType() throws Exception {
+    Random random = new Random(71);
+    String letters = "\\\"',{} \t\n.ÄN😀";
+    List<String> names = new ArrayList<>(List.of("", "NULL", "\\N", "\\.", "a", "A", "a "));
+    for (int i = 0; i < 50; i++) {
+      int[] points = letters.codePoints().toArray();
+      names.add(
+          i + new String(random.ints(6, 0, points.length).map(n -> points[n]).toArray(), 0, 6));
+    }
+    names.add(null);
+    names.forEach(name -> row(name, "EUR", "1", "1", JANUARY));
+    totals(
+        """
+        SELECT customer, 42 AS Account, NUMERIC '1.50' AS rate, DATE '2026-01-01' AS month, TIMESTAMP '2026-01-01 00:00:00' AS day,
+               TIMESTAMP '2026-01-01 10:00:00.120' AS moment, DATETIME '2026-01-01 10:20:30' AS local, TRUE AS paid, amount AS total, 1 AS total_rows
+        FROM billing.usage
+        """,
+        """
+        SELECT customer, '42' AS account, 1.500 AS "Rate", date_trunc('month', arrived) AS month, date '2026-01-01' AS day,
+               timestamptz '2026-01-01 11:00:00.12+01' AS moment, timestamp '2026-01-01 10:20:30' AS local, true AS paid, amount AS total, 1 AS total_rows
+        FROM booking -- no semicolon
+        """);
+
+    assertThat(reconcile(FROM, UNTIL)).as("%s %s", out, err).isZero();
+
+    assertThat(out.toString()).contains("Balanced: revenue, %d groups".formatted(names.size()));
+  }
+
+  @Test
+  void twoEmptySidesAreNotBalanced() throws Exception {
+    totals(
+        "SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage",
+        "SELECT coalesce(sum(amount), 0) AS total, count(*) AS total_rows FROM booking");
+
+    assertThat(reconcile(FROM, UNTIL)).isEqualTo(4);
+
+    assertThat(out.toString()).contains("Nothing compared: revenue");
+  }
+
+  @Test
+  @Tag("slow")
+  void aMistakeInAPairNamesItsFileAndIsRecorded() throws Exception {
+    row("secret", "EUR", "1", "1", JANUARY);
+    jdbc.execute(
+        "CREATE FUNCTION wipe() RETURNS int LANGUAGE sql AS 'DELETE FROM booking RETURNING 1'");
+    String one = "SELECT 1 AS total";
+    List<List<String>> mistakes =
+        List.of(
+            List.of(
+                "SELECT 1.5 AS total", one, "bigquery.sql: column total is not an exact number"),
+            List.of(one, "SELECT 1::float8 AS total", "postgres.sql: column total is not an exact"),
+            List.of("SELECT 1 AS amount", one, "bigquery.sql: no column is compared"),
+            List.of(one + ", 'a' AS x", one, "[total, x], but"),
+            List.of(one + ", [1] AS x", one, "column x cannot name a group"),
+            List.of("SELECT nope AS total", one, "bigquery.sql:1:8: Unrecognized name: nope"),
+            List.of(one, one + " FROM nope", "postgres.sql: relation \"nope\" does not exist"),
+            List.of(one, "SELECT wipe() AS total", "read-only transaction"),
+            List.of(one, "SELECT customer::int AS total FROM booking", "invalid input syntax"));
+
+    for (List<String> mistake : mistakes) {
+      totals(mistake.get(0), mistake.get(1));
+      assertThat(reconcile(FROM, UNTIL)).isOne();
+      assertThat(out.toString())
+          .contains("Failed: revenue", mistake.get(2))
+          .doesNotContain("secret");
+    }
+    Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
+    assertThat(reconcile(FROM, UNTIL)).isOne();
+
+    assertThat(out.toString()).contains("Add revenue.totals.postgres.sql.");
+    assertThat(count("reconcile_result WHERE result = 'failed'")).isEqualTo(mistakes.size() + 1);
+    assertThat(count("booking")).isOne();
+  }
+
+  @Test
+  @Tag("slow")
+  void theCostLimitsApply() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    topicFile("topic.properties", PROPERTIES + "twinbox.produce.max-bytes-billed=1");
+    assertThat(reconcile(FROM, UNTIL)).isOne();
+    assertThat(out.toString()).contains("twinbox.produce.max-bytes-billed allows 1 bytes");
+
+    topicFile("topic.properties", PROPERTIES + "twinbox.produce.max-bytes-billed-per-day=10485760");
+    assertThat(reconcile(FROM, UNTIL)).isZero();
+    assertThat(reconcile(FROM, UNTIL)).isOne();
+    assertThat(out.toString()).contains("left of twinbox.produce.max-bytes-billed-per-day");
+  }
+
+  @Test
+  @Tag("slow")
+  void withoutAFolderTheJsonIsStillAListOfStates() throws Exception {
+    row("a", "EUR", "100", "10", JANUARY);
+    put("queued");
+
+    assertThat(run("reconcile", FROM, "--json")).isOne();
+
+    assertThat(new ObjectMapper().readTree(out.toString()).findValuesAsText("state"))
+        .containsExactly("queued");
+    assertThat(err.toString()).contains("Different: revenue", "-90");
+  }
+
+  @Test
+  @Tag("slow")
+  void aBrokenFolderDoesNotEndTheOthers() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    topicFile("query.sql", "SELECT nope WHERE @since < @until");
+    Path other = Files.createDirectory(topicDir.resolve("mails"));
+    Files.writeString(other.resolve("handle.camel.yaml"), "");
+    Files.writeString(
+        other.resolve("topic.properties"), "topic.name=orders\ntwinbox.consumer=mails");
+    put("queued");
+
+    assertThat(reconcile(FROM)).isOne();
+
+    assertThat(out.toString())
+        .containsSubsequence("query.sql:1:", "Balanced", "mails", "1  queued", "has no totals");
+  }
+}
