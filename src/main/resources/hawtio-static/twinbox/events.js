@@ -53,6 +53,9 @@ function Event({ rows }) {
       h(ui.CardTitle, { component: 'h2' }, h('code', null, event)),
       orderingKey && h('small', null, 'Ordering key ', eventLink(orderingKey))),
     h(ui.CardBody, { className: 'twinbox-stack' },
+      rows[0].changed && h(ui.Alert, {
+        variant: 'danger', isInline: true, title: 'Its row has changed', actionLinks: link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
+      }, rows[0].changed),
       problemAlert(look?.problem),
       look?.result && (shown
         ? h('pre', { tabIndex: 0, 'aria-label': 'Payload and attributes' }, shown.payload, h('small', null, `Attributes: ${shown.attributes}`))

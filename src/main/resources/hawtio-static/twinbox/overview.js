@@ -1,12 +1,26 @@
 // Is everything flowing?
 import { Console, useRows } from './api.js';
 import { Chart } from './chart.js';
+import { ChangedRows, Ledgers } from './ledger.js';
 import { React, h, ui } from './lib.js';
-import { age, errorText, link, loaded, number, stateLabel, utc } from './parts.js';
+import { age, errorText, link, loaded, number, plural, stateLabel, utc } from './parts.js';
 
 /** @import {Answer, Row} from './api.js' */
 
 const HEALTH = ['needs repair', 'delayed', 'ok'];
+
+/** @type {Record<string, string>} */
+const LISTS = { rejected: 'produce-rejects', changed: 'changed-rows' };
+
+/** @type {Record<string, string>} */
+const TROUBLE = {
+  'last run': 'no run for an hour',
+  'last run failed': 'last run failed',
+  different: 'amounts differ from BigQuery',
+  overdue: 'not balanced for two nights',
+  failed: 'reconcile failed',
+  'nothing compared': 'reconcile found nothing to compare',
+};
 
 /** @type {(facts: Row[]) => string} */
 const worst = (facts) => HEALTH.find((health) => facts.some((fact) => fact.health === health)) ?? 'ok';
@@ -15,6 +29,9 @@ const worst = (facts) => HEALTH.find((health) => facts.some((fact) => fact.healt
 function words({ step, name, state, count, since }) {
   if (state.startsWith('last run')) {
     return { what: state === 'last run' ? 'new in the last run' : 'new in the last run, which failed', when: `${age(since)} ago` };
+  }
+  if (state === 'changed') {
+    return { what: 'changed, not sent', when: `last seen ${age(since)} ago` };
   }
   if (count === null) {
     return { what: `consume is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
@@ -25,12 +42,12 @@ function words({ step, name, state, count, since }) {
 /** @param {Row} fact */
 function factItem(fact) {
   const { what, when } = words(fact);
-  const target = fact.state === 'rejected' ? { run: 'produce-rejects' } : { run: 'produce-runs' };
+  const run = LISTS[fact.state] ?? (fact.step === 'BigQuery' && 'produce-runs');
   return h('li', { key: fact.name + fact.state, 'data-health': fact.health },
     fact.count !== null && h('strong', null, number(fact.count), ' '),
-    fact.step === 'BigQuery' ? link('operations', target, what) : /dead|failing|held back/.test(fact.state) ? link('failures', {}, what) : what,
+    run ? link('operations', { run }, what) : /dead|failing|held back/.test(fact.state) ? link('failures', {}, what) : what,
     h('small', { title: fact.since && utc(fact.since) }, when),
-    fact.error && errorText(fact.error));
+    fact.error && fact.state !== 'changed' && errorText(fact.error));
 }
 
 /** @type {(title: string, subtitle: string, facts: Row[], idle: string) => React.ReactNode} */
@@ -48,17 +65,22 @@ function verdict(facts) {
   const health = worst(facts);
   const trouble = facts.filter((fact) => fact.health !== 'ok').sort((a, b) => HEALTH.indexOf(a.health) - HEALTH.indexOf(b.health));
   /** @param {Row} fact */
-  const place = (fact) => (fact.step === 'inbox' ? fact.name : fact.step);
+  const place = (fact) => (fact.step === 'inbox' || fact.step === 'reconcile' ? fact.name : fact.step);
   /** @param {Row} fact */
-  const text = ({ state, count }) => (state === 'last run' ? 'no run for an hour' : count && state !== 'last run failed' ? `${number(count)} ${state}` : state);
+  const text = ({ state, count }) => TROUBLE[state]
+    ?? (state === 'changed' ? `${plural(count, 'changed row')} not sent` : count ? `${number(count)} ${state}` : state);
   const summary = [...new Set(trouble.map(place))]
     .map((name) => `${name}: ${trouble.filter((fact) => place(fact) === name).map(text).join(', ')}.`).join(' ');
+  const pairs = facts.filter((fact) => fact.step === 'reconcile');
+  const balances = pairs.length > 0 && pairs.every((fact) => fact.state === 'balanced');
+  const delay = trouble.every((fact) => fact.step === 'reconcile') ? 'Events are flowing, but the ledger has no verdict' : 'Events are delayed';
+  const repair = pairs.some((fact) => fact.state === 'different') ? 'The ledger does not balance' : 'Something needs repair';
   return health === 'ok'
-    ? h(ui.Alert, { variant: 'success', isInline: true, title: 'Everything is flowing' })
+    ? h(ui.Alert, { variant: 'success', isInline: true, title: `Everything is flowing${balances ? ', and the ledger balances' : ''}` })
     : h(ui.Alert, {
       variant: health === 'delayed' ? 'warning' : 'danger',
       isInline: true,
-      title: health === 'delayed' ? 'Events are delayed' : 'Something needs repair',
+      title: health === 'delayed' ? delay : repair,
       actionLinks: trouble.some((fact) => /dead|failing/.test(fact.state)) && link('failures', {}, 'Show the failures'),
     }, summary);
 }
@@ -83,8 +105,11 @@ export function Overview({ overview }) {
         h('section', null, names('inbox').length
           ? names('inbox').map((name) => stepCard(name, 'consumer', at('inbox').filter((fact) => fact.name === name), 'Running, and nothing waits'))
           : stepCard('Consumers', 'inbox', [], 'None in this database')),
-        h(ui.Card, { isCompact: true },
-          h(ui.CardTitle, { component: 'h2' }, 'Events per minute'),
-          h(ui.CardBody, null, loaded(overview.problem ? { result: perMinute.result } : perMinute, (result) => h(Chart, { rows: result.rows }))))));
+        h('div', { className: 'twinbox-stack' },
+          !overview.problem && at('reconcile').length > 0 && h(Ledgers, { facts: at('reconcile') }),
+          rows.some((fact) => fact.state === 'changed') && h(ChangedRows),
+          h(ui.Card, { isCompact: true },
+            h(ui.CardTitle, { component: 'h2' }, 'Events per minute'),
+            h(ui.CardBody, null, loaded(overview.problem ? { result: perMinute.result } : perMinute, (result) => h(Chart, { rows: result.rows })))))));
   });
 }

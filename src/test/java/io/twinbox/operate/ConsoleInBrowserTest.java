@@ -57,8 +57,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
         followAnOrder();
         repairTheGroups();
 
+        balanceTheLedger();
+
         press("Audit trail");
-        see("INC-7", "inbox_discard", "payload");
+        see("INC-7", "inbox_discard", "payload", "accept_changed");
         press("Camel");
         see(firstStepsOfAllRoutes().toArray(String[]::new));
         assertThat(errors()).isEmpty();
@@ -115,6 +117,34 @@ class ConsoleInBrowserTest extends TwinboxTest {
     see("Dry run: 2 requested");
     find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
     see("2 failed again", "still_bad");
+  }
+
+  private void balanceTheLedger() {
+    String record =
+        """
+        INSERT INTO reconcile_result (topic_name, consumer, name, scheduled, since, until, result, groups, differing, totals, examples, bytes_billed)
+        SELECT 'orders', 'ledger', 'revenue', true, '2026-01-01Z', '2026-02-03 02:10Z', ?, 9, differing, amounts, amounts, 0
+        FROM CAST(? AS int) AS differing,
+             jsonb_build_array(jsonb_build_object('group', jsonb_build_object('currency', ?), 'column', 'total',
+               'bigquery', '1234567890123456.780000000', 'postgres', CAST(1234567890123456.78 - differing * 0.01 AS text),
+               'difference', CAST(differing * -0.01 AS text))) AS amounts
+        """;
+    jdbc.update(record, "different", 1, MARKUP);
+    jdbc.execute(
+        "SELECT outbox_put('orders', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
+    press("Overview");
+    see("The ledger does not balance", "2026-01-01 until 2026-02-03 02:10 UTC");
+    see(MARKUP + "1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
+    see("1 changed row was not sent");
+
+    press("O-1");
+    press("Accept changed rows");
+    press("Dry run");
+    find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
+    see("Committed: 1 accepted");
+    jdbc.update(record, "balanced", 0, "EUR");
+    press("Overview");
+    see("ledger/revenue is balanced", "EUR on both sides1,234,567,890,123,456.78");
   }
 
   private void commit(String outcome) {

@@ -104,6 +104,11 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT id FROM inbox_dead ORDER BY 1", Long.class))
         .isEqualTo(dead);
     assertThat(count("twinbox_audit")).isEqualTo(repairs);
+    // Each dump has a changed row, which must not page anybody.
+    assertThat(
+            jdbc.queryForList(
+                "SELECT accepted_hash = payload_hash FROM produce_changed", Boolean.class))
+        .containsOnly(true);
 
     // BigQuery still has the rows that were read, and a new one.
     pubSub.createTopic(PROJECT, "invoices");

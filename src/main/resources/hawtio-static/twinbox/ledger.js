@@ -1,0 +1,118 @@
+// Does the ledger balance, and which changed rows were not sent?
+import { useRows } from './api.js';
+import { React, h, ui } from './lib.js';
+import { ago, errorText, eventLink, link, loaded, number, plural, rowsTable, stateLabel } from './parts.js';
+
+/** @import {ReactNode} from 'react' */
+/** @import {Row} from './api.js' */
+
+const SHOWN = 5;
+
+/** @type {Record<string, string>} */
+const TITLES = {
+  balanced: 'is balanced',
+  different: 'does not balance',
+  overdue: 'has not balanced for two nights',
+  'not compared yet': 'has not been compared yet',
+};
+
+/** @param {string} time as PostgreSQL prints it */
+const minute = (time) => time.slice(0, 16).replace(' 00:00', '');
+
+/** @param {string | null} text */
+const fraction = (text) => (text?.split('.')[1] ?? '').replace(/(?<=..)0+$/, '');
+
+/**
+ * Amounts stay text, because a JavaScript number would lose digits.
+ * @type {(text: string, decimals: number) => string}
+ */
+const amount = (text, decimals) => text.split('.')[0].replace(/\B(?=(\d{3})+$)/g, ',').replace('-', '−')
+  + (decimals ? `.${fraction(text).padEnd(decimals, '0')}` : '');
+
+/** @type {(row: Row, side: string, all: Row[]) => string} with the decimals that all amounts of its column need */
+const aligned = (row, side, all) => amount(row[side], Math.max(
+  ...all.filter(({ column }) => column === row.column).flatMap((other) => [fraction(other.bigquery).length, fraction(other.postgres).length])));
+
+/** @type {(row: Row, all: Row[]) => string} */
+const groupName = (row, all) =>
+  [...Object.values(row.group ?? {}).map((value) => value ?? 'NULL'), ...(all.some(({ column }) => column !== 'total') ? [row.column] : [])].join(' · ');
+
+/** @type {(label: string, rows: Row[], all: Row[]) => ReactNode} */
+function amounts(label, rows, all) {
+  /** @param {string} side */
+  const cell = (side) => (/** @type {Row} */ row) => (row[side] ? aligned(row, side, all) : h('span', { className: 'twinbox-subtle' }, 'missing'));
+  return rows.length > 0 && h('div', { className: 'twinbox-amounts' }, rowsTable(label, rows, {
+    [label]: (row) => h('span', { title: Object.keys(row.group ?? {}).join(' · ') }, groupName(row, all) || 'All groups'),
+    BigQuery: cell('bigquery'),
+    PostgreSQL: cell('postgres'),
+    Difference: (row) => (/[1-9]/.test(row.difference)
+      ? h('b', null, row.difference.startsWith('-') ? '' : '+', aligned(row, 'difference', all))
+      : h('span', { className: 'twinbox-subtle' }, 'none')),
+  }));
+}
+
+/** @param {[string, ReactNode][]} entries */
+const terms = (entries) => h('dl', { className: 'twinbox-terms' },
+  entries.map(([term, value]) => value && h('div', { key: term }, h('dt', null, h('small', null, term)), h('dd', null, value))));
+
+/** @param {Row} pair */
+const span = (pair) => `${minute(pair.since)} until ${minute(pair.until)} UTC`;
+
+/** @param {Row} pair */
+function balance(pair) {
+  /** @type {Row[]} */
+  const totals = JSON.parse(pair.totals);
+  return h(React.Fragment, null,
+    terms(totals.map((row) => [`${groupName(row, totals) || 'Total'} on both sides`,
+      h('b', { className: 'twinbox-figure' }, aligned(row, row.postgres ? 'postgres' : 'bigquery', totals))])),
+    terms([['Last balanced', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', number(pair.groups)]]));
+}
+
+/** @param {Row} pair */
+function difference(pair) {
+  /** @type {Row[][]} */
+  const [totals, examples] = [JSON.parse(pair.totals), JSON.parse(pair.examples).slice(0, SHOWN)];
+  return h(React.Fragment, null,
+    terms([['Compared', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', `${number(pair.differing)} of ${number(pair.groups)} differ`],
+      ['Last balanced', ago(pair.balanced_at) ?? 'never']]),
+    pair.reason && h('p', null, pair.reason),
+    amounts('Total', totals, [...totals, ...examples]),
+    amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
+    h('p', { className: 'twinbox-subtle' },
+      h('code', null, 'reconcile --csv=FILE'), ' lists all differences. They stand until a nightly run balances, or another run that covers this span.'));
+}
+
+/** @param {Row} pair */
+function whyNone({ name, state, later_at: at, later_result: result, later_reason: reason, unconfirmed_since: nightly }) {
+  if (!name) return 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.';
+  if (at) return h(React.Fragment, null, 'The last run, ', ago(at), `, had no verdict (${result}).`, reason && errorText(reason));
+  if (state === 'overdue') return 'Check that the CronJob reconcile is deployed and not suspended, and read its log.';
+  return state === 'not compared yet' && (nightly ? 'The first nightly run is still to come.' : 'Run the command reconcile to compare its amounts.');
+}
+
+/** @param {{facts: Row[]}} props the overview's for the step reconcile */
+export function Ledgers({ facts }) {
+  return loaded(useRows('reconcile-status'), ({ rows }) => rows.map((pair) => {
+    const name = [pair.consumer, pair.name].filter(Boolean).join('/');
+    const note = whyNone(pair);
+    const actions = h(React.Fragment, null, link('operations', { run: 'reconcile-results' }, 'All results'), stateLabel(pair.state));
+    return h(ui.Card, { key: name, isCompact: true, className: 'twinbox-card', 'data-health': facts.find((fact) => fact.name === name)?.health ?? 'ok' },
+      h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
+        h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no verdict'}`),
+        h('small', null, pair.unconfirmed_since ? 'Compared with BigQuery every night' : 'Compared with BigQuery on demand')),
+      h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
+  }));
+}
+
+export function ChangedRows() {
+  const { result } = useRows('changed-rows', { limit: String(SHOWN) }, 10);
+  const total = result?.total ?? 0;
+  return result && total > 0 && h(ui.Card, { isCompact: true, className: 'twinbox-card', 'data-health': 'needs repair' },
+    h(ui.CardHeader, { actions: { actions: link('operations', { run: 'changed-rows' }, 'List all'), hasNoOffset: true } },
+      h(ui.CardTitle, { component: 'h2' }, `${plural(total, 'changed row')} ${total === 1 ? 'was' : 'were'} not sent`),
+      h('small', null, 'The event_key is known with another payload, so consumers still have the first one')),
+    h(ui.CardBody, { className: 'twinbox-stack' },
+      h('p', { className: 'twinbox-row twinbox-keys' },
+        result.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key))), total > SHOWN && `and ${number(total - SHOWN)} more`),
+      h('p', null, 'If consumers need the change, send it under a new event_key. Then ', link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
+}
