@@ -2,7 +2,7 @@
 -- The first of each ordering key, if it is dead. It holds back the others until an operator acts.
 WITH dead_letter AS MATERIALIZED (
   SELECT ordering_key, id, key
-  FROM (SELECT DISTINCT ON (ordering_key) *
+  FROM (SELECT DISTINCT ON (ordering_key) ordering_key, id, key, state, replay
         FROM inbox_message
         WHERE consumer = :consumer AND ordering_key IS NOT NULL AND state <> 'discarded'
         ORDER BY ordering_key, id) AS first
@@ -10,7 +10,7 @@ WITH dead_letter AS MATERIALIZED (
 ),
 dead_event AS MATERIALIZED (
   SELECT first.ordering_key, o.id
-  FROM (SELECT DISTINCT ON (ordering_key) *
+  FROM (SELECT DISTINCT ON (ordering_key) ordering_key, seq, due_at
         FROM pubsub_outbox_queue
         WHERE topic_name = :topic AND ordering_key IS NOT NULL
         ORDER BY ordering_key, seq) AS first
