@@ -111,3 +111,26 @@ BEGIN
   END IF;
 END
 $$;
+
+-- The nightly reconcile, whose role is optional. It reads no payloads or attributes, nor the errors of events and messages, which may quote them.
+DO $$
+BEGIN
+  IF to_regrole('twinbox_reconcile') IS NULL THEN
+    RETURN;
+  END IF;
+
+  IF NOT has_schema_privilege('twinbox_reconcile', current_schema(), 'USAGE') THEN
+    EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_reconcile', current_schema());
+  END IF;
+
+  GRANT SELECT ON transactional_inbox, produce_watermark, produce_changed, produce_run TO twinbox_reconcile;
+  GRANT SELECT (topic_name, checked_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
+  GRANT SELECT (seq, id, topic_name, created_at) ON pubsub_outbox TO twinbox_reconcile;
+  GRANT SELECT (seq, topic_name, ordering_key, due_at) ON pubsub_outbox_queue TO twinbox_reconcile;
+  GRANT SELECT (id, topic_name, done_at, discard_reason) ON pubsub_outbox_done TO twinbox_reconcile;
+  GRANT SELECT (topic_name, source, event_key) ON produce_reject TO twinbox_reconcile;
+  GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
+  GRANT SELECT (id, consumer, key, state, call_state, replay, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_record TO twinbox_reconcile;
+END
+$$;

@@ -4,6 +4,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
+import io.twinbox.reconcile.Pair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ final class DeploymentCheck {
   }
 
   private void checkReconcile(Consumer<Finding> warnings) {
-    if (Folders.list(folder, "*.totals.{bigquery,postgres}.sql").isEmpty()) {
+    if (Pair.in(folder).isEmpty()) {
       mistakes.add(
           finding(
               folder.resolve(OVERLAY),
