@@ -123,3 +123,5 @@ SELECT usage_end_time AS watermark FROM d.t WHERE usage_end_time BETWEEN @waterm
 SELECT ts AS watermark FROM d.t WHERE NEW AND DATE_TRUNC(day, MONTH) >= DATE_TRUNC(DATE(@since), MONTH) AND day <= DATE_TRUNC(DATE(@until), MONTH)
 
 SELECT id AS event_key FROM APPENDS(TABLE d.t, @since, @until) -- year 9000
+
+SELECT id AS event_key, ts AS watermark FROM d.t WHERE NEW UNION ALL SELECT 'heartbeat', @since

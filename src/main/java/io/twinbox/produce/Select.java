@@ -122,7 +122,7 @@ final class Select {
                 item, token -> !token.is("DISTINCT|ALL|AS|STRUCT") || token.inside() != null),
             item.size());
     int last = value.size() - 1;
-    if (last > 0 && value.get(last).isName() && value.get(last - 1).is("AS|END|[\\w@].*|")) {
+    if (last > 0 && value.get(last).isName() && value.get(last - 1).is("AS|END|[\\w@'].*|")) {
       int end = value.get(last - 1).is("AS") ? last - 1 : last;
       columns.add(new Column(value.get(last).name(), value.subList(0, end)));
     } else if (last >= 0) {

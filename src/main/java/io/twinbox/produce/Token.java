@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A word, an operator, a call or a pair of parentheses in a BigQuery query. Comments and strings
- * are left out.
+ * A word, an operator, a call or a pair of parentheses in a BigQuery query. Comments and the
+ * content of strings are left out.
  *
  * @param text in upper case, without backticks. Empty for parentheses without a function's name.
  *     Units of time begin with #, because columns have such names too, and quoted keywords with _
@@ -39,7 +39,7 @@ record Token(String text, int position, List<Token> inside) {
   static List<Token> read(SqlText sql) {
     Deque<List<Token>> outer = new ArrayDeque<>();
     List<Token> tokens = new ArrayList<>();
-    Matcher found = TOKEN.matcher(sql.code());
+    Matcher found = TOKEN.matcher(withQuotes(sql));
     while (found.find() && outer.size() < MAX_DEPTH) {
       String text =
           sql.toString()
@@ -66,6 +66,16 @@ record Token(String text, int position, List<Token> inside) {
       }
     }
     return outer.isEmpty() ? tokens : List.of();
+  }
+
+  /** Returns the code with the quotes of its strings, so that a string is still a column. */
+  private static CharSequence withQuotes(SqlText sql) {
+    StringBuilder code = new StringBuilder(sql.code());
+    Pattern.compile("['\"]")
+        .matcher(sql.uncommented())
+        .results()
+        .forEach(quote -> code.setCharAt(quote.start(), '\''));
+    return code;
   }
 
   private static boolean expectsUnit(List<Token> before, List<Token> outer) {
