@@ -79,7 +79,7 @@ function difference(pair) {
     amounts('Total', totals, [...totals, ...examples]),
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
-      h('code', null, 'reconcile --csv=FILE'), ' lists all differences. They stand until a nightly run balances, or another run that covers this span.'));
+      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They stand until a nightly run balances, or another run that covers this span.'));
 }
 
 /** @param {Row} pair */
