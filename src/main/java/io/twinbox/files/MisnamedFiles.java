@@ -44,7 +44,7 @@ public final class MisnamedFiles {
       for (Path file : Folders.list(dir, "[!.]*")) {
         String name = Folders.name(file);
         if (name.matches(kind.otherNames)
-            && !name.endsWith(".test.yaml")
+            && !name.matches(".*\\.(test\\.yaml|totals\\.\\w+\\.sql)")
             && KINDS.stream().noneMatch(other -> other.name.equals(name))
             && Files.isRegularFile(file)
             && kind.content.matcher(read(file)).find()) {

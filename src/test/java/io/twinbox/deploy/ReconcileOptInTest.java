@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
+import io.twinbox.files.MisnamedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +37,14 @@ class ReconcileOptInTest {
             "The nightly reconcile has no amounts to compare");
 
     ShopCopy.addReconcileAccount(deploy);
-    Files.createFile(billing.resolve("paid.totals.bigquery.sql"));
+    Files.writeString(billing.resolve("paid.totals.bigquery.sql"), "WHERE paid_at >= @since");
     Files.createFile(billing.resolve("paid.totals.postgres.sql"));
     Files.writeString(
         billing.resolve("business-grants.sql"),
         "GRANT SELECT ON payment TO twinbox_maintain, twinbox_reconcile;",
         StandardOpenOption.APPEND);
     assertThat(check()).isEmpty();
+    assertThat(MisnamedFiles.in(billing)).as("Totals are no misnamed query.sql").isEmpty();
   }
 
   @Test
