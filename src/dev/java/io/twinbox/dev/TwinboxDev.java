@@ -76,15 +76,18 @@ public final class TwinboxDev implements LocalBackends {
   @Override
   public Map<String, Object> bigQueryOfRun(DataSource database) {
     String url = Backends.bigQueryOf(database);
-    return url == null
-        ? Map.of()
-        : Map.of("google.cloud.project", Backends.PROJECT, "bigquery.emulator.host", url);
+    return url == null ? Map.of() : bigQueryAt(url);
+  }
+
+  private static Map<String, Object> bigQueryAt(String url) {
+    return Map.of("google.cloud.project", Backends.PROJECT, "bigquery.emulator.host", url);
   }
 
   @Override
-  public void checkRows(Path folder) {
+  public void withRows(Path folder, Consumer<Map<String, Object>> work) {
     try (LocalBigQuery empty = LocalBigQuery.start(Backends.PROJECT)) {
       SourceTables.load(List.of(folder), empty);
+      work.accept(bigQueryAt(empty.url()));
     }
   }
 
@@ -103,8 +106,7 @@ public final class TwinboxDev implements LocalBackends {
       System.out.println(LocalBigQuery.MISSING + ".");
       bigQuery = Map.of();
     } else if (bigQuery == null) {
-      String url = LocalBigQuery.start(Backends.PROJECT).url();
-      bigQuery = Map.of("google.cloud.project", Backends.PROJECT, "bigquery.emulator.host", url);
+      bigQuery = bigQueryAt(LocalBigQuery.start(Backends.PROJECT).url());
     }
     return bigQuery;
   }

@@ -6,11 +6,14 @@ import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.TopicCheck;
+import io.twinbox.reconcile.Pair;
+import io.twinbox.reconcile.TotalsCheck;
 import io.twinbox.topictest.GivenRows;
 import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description =
-        "Checks the settings, queries, handlers, operations and metrics in and below a folder.")
+        "Checks the settings, queries, handlers, totals, operations and metrics in and below a folder.")
 final class CheckCommand implements Callable<Integer> {
 
   private final Environment environment;
@@ -70,6 +73,12 @@ final class CheckCommand implements Callable<Integer> {
       try {
         Consumer<Finding> warnings = warning -> out.println("warning: " + warning);
         mistakes.addAll(check(folder, warnings));
+        for (Pair pair : Pair.in(folder)) {
+          mistakes.addAll(pair.check());
+          if (mistakes.isEmpty()) {
+            checkTotals(pair);
+          }
+        }
         if (mistakes.isEmpty() && local != null) {
           checkQuery(folder);
           mistakes.addAll(local.checkDeployment(folder, warnings));
@@ -111,7 +120,26 @@ final class CheckCommand implements Callable<Integer> {
       notChecked(folder, "query.sql", "there is no DATASET.TABLE.schema.json");
     } else if (!local.bigQuery().isEmpty()) {
       new GivenRows(folder, TopicSettings.read(folder, local.bigQuery())).check();
-      local.checkRows(folder);
+      local.withRows(folder, bigQuery -> {});
+    }
+  }
+
+  private void checkTotals(Pair pair) throws SQLException, IOException {
+    TotalsCheck totals = new TotalsCheck(pair);
+    if (database) {
+      try (Connection tables = new Databases(environment).primary().getConnection()) {
+        totals.parseInPostgres(tables);
+      }
+    } else if (local != null && !Folders.tables(pair.folder()).isEmpty()) {
+      TopicTests.withTables(pair.folder(), local.postgres(), totals::parseInPostgres);
+    }
+    if (local != null && !local.bigQuery().isEmpty()) {
+      local.withRows(
+          Folders.withQuery(pair.folder()),
+          bigQuery ->
+              totals.dryRun(
+                  TopicSettings.read(pair.folder(), bigQuery),
+                  warning -> spec.commandLine().getOut().println("warning: " + warning)));
     }
   }
 

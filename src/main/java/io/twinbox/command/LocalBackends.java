@@ -21,8 +21,12 @@ public interface LocalBackends {
    */
   Map<String, Object> bigQueryOfRun(DataSource database);
 
-  /** Loads the sample rows for a folder's query, and throws if they are invalid. */
-  void checkRows(Path folder);
+  /**
+   * Loads the sample rows for a folder's query, and throws if they are invalid.
+   *
+   * @param work gets the settings of a BigQuery that has them
+   */
+  void withRows(Path folder, Consumer<Map<String, Object>> work);
 
   /** Compares a folder with the overlays and the Terraform configuration of its project. */
   List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings);

@@ -55,7 +55,7 @@ record Columns(List<String> groups, List<String> totals) {
     return new Columns(groups, totals);
   }
 
-  private static Set<String> validNames(Path file, List<Column> columns) {
+  static Set<String> validNames(Path file, List<Column> columns) {
     if (columns.stream().noneMatch(Column::isTotal)) {
       throw new IllegalArgumentException(
           file + ": no column is compared. Name each sum total, or total_ and a word.");

@@ -6,6 +6,7 @@ import io.twinbox.files.Folders;
 import io.twinbox.handler.TopicCheck;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,15 @@ public final class TopicTests {
     try (Sandbox database = new Sandbox(server, "10s")) {
       Tables.createAll(database, topicDir);
       return TopicCheck.check(topicDir, database.connection, warnings);
+    }
+  }
+
+  /** Runs the work on the tables that a folder's tests have, and commits nothing. */
+  public static void withTables(Path topicDir, DataSource server, Consumer<Connection> work)
+      throws SQLException, IOException {
+    try (Sandbox database = new Sandbox(server, "10s")) {
+      Tables.createAll(database, topicDir);
+      work.accept(database.connection.getConnection());
     }
   }
 }

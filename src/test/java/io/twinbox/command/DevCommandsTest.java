@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.util.FileSystemUtils;
 
 /** The commands of twinbox-dev.jar, on the PostgreSQL of the tests. */
 class DevCommandsTest implements LocalBackends {
@@ -55,8 +57,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Override
-  public void checkRows(Path folder) {
-    new TwinboxDev().checkRows(folder);
+  public void withRows(Path folder, Consumer<Map<String, Object>> work) {
+    new TwinboxDev().withRows(folder, work);
   }
 
   @Override
@@ -129,6 +131,21 @@ class DevCommandsTest implements LocalBackends {
             Plan.of(deploy).resources("google_service_account", "account_id"))
         .hasSize(10)
         .contains("orders-migrate", "orders-ledger-consume", "stock-produce");
+  }
+
+  @Test
+  @Tag("slow")
+  void totalsThatCannotBeComparedAreReported() throws IOException {
+    FileSystemUtils.copyRecursively(Path.of("topics/invoices"), project);
+    Path inPostgres = project.resolve("ledger.totals.postgres.sql");
+    String valid = Files.readString(inPostgres);
+
+    Files.writeString(inPostgres, valid.replace("AS total_entries", "AS total_rows"));
+    assertThat(run(1, "check DIR")).contains("total_rows", "Give them the same names");
+    Files.writeString(inPostgres, valid.replace("occurred_at >=", "booked_at >="));
+    assertThat(run(1, "check DIR")).contains("postgres.sql: column \"booked_at\" does not exist");
+    Files.delete(inPostgres);
+    assertThat(run(1, "check DIR")).contains("Add ledger.totals.postgres.sql");
   }
 
   @Test

@@ -1,0 +1,45 @@
+package io.twinbox.reconcile;
+
+import io.twinbox.reconcile.Columns.Column;
+import java.sql.Connection;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.springframework.core.env.Environment;
+
+/** Finds the mistakes in a pair that would otherwise show only when reconcile runs it. */
+public final class TotalsCheck {
+
+  private final Pair pair;
+  private List<Column> postgres;
+
+  public TotalsCheck(Pair pair) {
+    this.pair = pair;
+  }
+
+  /**
+   * @throws IllegalArgumentException if the statement does not fit these tables
+   */
+  public void parseInPostgres(Connection tables) {
+    postgres =
+        new PostgresTotals(pair.postgres(), Ledger.jdbc(tables), Instant.EPOCH, Instant.now())
+            .columns();
+    Columns.validNames(pair.postgres(), postgres);
+  }
+
+  /**
+   * @param warning gets BigQuery's error: a local one may lack a table or a function
+   * @throws IllegalArgumentException if the columns do not fit those of the other statement
+   */
+  public void dryRun(Environment bigQuery, Consumer<String> warning) {
+    try {
+      List<Column> columns =
+          new BigQueryTotals(
+                  pair.bigQuery(), bigQuery, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
+              .columns();
+      Columns.of(pair, columns, postgres == null ? columns : postgres);
+    } catch (IllegalStateException e) {
+      warning.accept(e.getMessage());
+    }
+  }
+}
