@@ -1,0 +1,146 @@
+package io.twinbox.local;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.twinbox.TwinboxApplication;
+import io.twinbox.command.Commands;
+import io.twinbox.command.LocalBackends;
+import io.twinbox.dev.TwinboxDev;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.util.FileSystemUtils;
+
+/** Uses a copy of examples/billing as its README says. {@code TopicsTest} runs its tests. */
+class BillingExampleTest {
+
+  private static final Path EXAMPLE = Path.of("examples/billing");
+  private static final Path README = EXAMPLE.resolve("README.md");
+  private static final LocalBackends LOCAL = new TwinboxDev();
+
+  private final MockEnvironment environment = new MockEnvironment();
+  private final StringWriter runOutput = new StringWriter();
+
+  @TempDir private Path project;
+  private ProjectRun run;
+  private String output;
+
+  @BeforeEach
+  void copy() throws IOException {
+    FileSystemUtils.copyRecursively(EXAMPLE, project);
+  }
+
+  @AfterEach
+  void stop() {
+    if (run != null) {
+      run.close();
+    }
+  }
+
+  private int twinbox(String command) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    int exitCode =
+        Commands.line(environment, TwinboxApplication::run, LOCAL)
+            .setOut(out)
+            .setErr(out)
+            .execute(command.replace("DIR", project.toString()).split(" "));
+    output = text.toString().replace(project.toString(), ".");
+    return exitCode;
+  }
+
+  private void runUntilAtRest() {
+    Map<String, String> settings =
+        Map.of("spring.main.web-application-type", "none", "spring.jmx.enabled", "false");
+    run =
+        new ProjectRun(
+            List.of(project), settings, 0, (backends, console) -> true, new PrintWriter(runOutput));
+    assertThat(run.start(true)).as("%s", runOutput).isTrue();
+    await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(300)).until(run::update);
+    run.backends().settings().forEach(environment::setProperty);
+  }
+
+  private int reconcile() {
+    return twinbox("reconcile DIR --from=2026-01-01");
+  }
+
+  @Test
+  void checkFindsNothing() {
+    assertThat(twinbox("check DIR")).as(() -> output).isZero();
+    assertThat(output).doesNotContain("warning");
+  }
+
+  @Test
+  @Tag("slow")
+  void theLedgerBalancesAsTheReadmeShowsAlthoughUsageKeepsArriving() {
+    runUntilAtRest();
+    String correction =
+        """
+        {"usage_id": "U-1", "customer_id": "C-1", "used_on": "2026-01-05", "cost": "99", "loaded_at": "%s"}\
+        """;
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    run.backends().bigQuery.append("billing", "usage", List.of(correction.formatted(now)));
+
+    assertThat(reconcile()).as(() -> output).isZero();
+    assertThat(runOutput.toString()).contains("At the provider: mails 7.");
+    assertThat(output.lines().filter(line -> line.startsWith("EUR")))
+        .hasSize(2)
+        .allSatisfy(line -> assertThat(README).content(UTF_8).contains(line));
+  }
+
+  @Test
+  @Tag("slow")
+  void theRunbookCorrectsACentOnce() throws IOException {
+    String runbook = Files.readString(Path.of("docs/runbook.md"));
+    int start = runbook.indexOf("INSERT INTO ledger_entry");
+    String correction = runbook.substring(start, runbook.indexOf("```", start));
+    BillingMistake.RARE_CENT.makeIn(project);
+    runUntilAtRest();
+
+    assertThat(twinbox("reconcile DIR --from=2026-01-01 --csv=DIR/differences.csv")).isEqualTo(1);
+    assertThat(project.resolve("differences.csv")).content(UTF_8).contains("1205.00,1205.01,0.01");
+
+    assertThat(run.backends().jdbc.queryForList(correction)).hasSize(2);
+    assertThat(run.backends().jdbc.queryForList(correction)).isEmpty();
+    assertThat(reconcile()).as(() -> output).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("long")
+  void theReadmeSaysWhatCatchesAMistakeFirst(BillingMistake mistake) throws IOException {
+    mistake.makeIn(project);
+    String row = "| %s | %s |".formatted(mistake.description, firstToObject());
+    assertThat(README).content(UTF_8).as("%s", output).contains(row);
+  }
+
+  private String firstToObject() {
+    for (String command : List.of("check", "test")) {
+      if (twinbox(command + " DIR") != 0) {
+        return "`%s`".formatted(command);
+      }
+      if (output.contains("warning")) {
+        return "`%s`, with a warning".formatted(command);
+      }
+    }
+    runUntilAtRest();
+    return reconcile() == 1 ? "`reconcile`" : "nothing";
+  }
+}
