@@ -3,7 +3,7 @@ WITH counted AS (
   SELECT state, count(*) AS events,
          coalesce(array_agg(DISTINCT held_by) FILTER (WHERE state LIKE 'held back by%'),
                   array_agg(coalesce(event_key, CAST(id AS text), '(no event_key)')) FILTER (WHERE state NOT IN ('applied', 'published'))) AS names,
-         string_agg(CAST(id AS text), ',') FILTER (WHERE state IN ('dead', 'lost')) AS ids,
+         string_agg(CAST(id AS text), ',') FILTER (WHERE state IN ('dead', 'lost', 'changed')) AS ids,
          array_agg(CAST(dead_letter AS text)) FILTER (WHERE state = 'dead letter') AS dead_letters,
          min(watermark) AS first_watermark, max(watermark) AS last_watermark, min(done_at) AS first_done, max(done_at) AS last_done
   FROM (SELECT CASE WHEN state NOT IN ('applied', 'published') THEN state WHEN copies > 1 THEN 'duplicated' WHEN changed THEN 'changed' ELSE state END AS state,
@@ -22,7 +22,7 @@ SELECT s.n, s.state, c.events, s.next_step, s.kind = 'pending' AS pending,
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', CASE WHEN events <= 100 THEN ' --ids=' || ids END)
          WHEN 'dead letter' THEN concat('inbox-replay --reason=reconcile', CASE WHEN events <= 100
            THEN ' --ids=' || array_to_string(inbox_spell(:topic, :source, :consumer, :key_parts, dead_letters), ',') END)
-         WHEN 'changed' THEN 'accept-changed --reason=reconcile'
+         WHEN 'changed' THEN concat('accept-changed --reason=reconcile', CASE WHEN events <= 100 THEN ' --ids=' || ids END)
          WHEN 'lost' THEN CASE
            WHEN events <= 100 THEN 'outbox-republish --reason=reconcile --ids=' || ids
            ELSE format('outbox-republish --reason=reconcile --since=%s --until=%s',

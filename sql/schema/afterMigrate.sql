@@ -13,7 +13,7 @@ BEGIN
     JOIN pg_attribute AS a ON a.attrelid = c.oid AND a.attidentity <> ''
     WHERE c.relnamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND c.relkind = 'r'
-      AND c.relname ~ '^(pubsub_outbox|transactional_inbox|twinbox)'
+      AND c.relname ~ '^(pubsub_outbox|transactional_inbox|twinbox|reconcile_result$)'
   LOOP
     sequence := pg_get_serial_sequence(quote_ident(table_name), id);
     EXECUTE format(

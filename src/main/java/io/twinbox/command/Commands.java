@@ -39,7 +39,8 @@ import picocli.CommandLine.ScopeType;
       "0:success",
       "1:failure, or something needs repair",
       "2:invalid command, option or value",
-      "3:database unreachable"
+      "3:database unreachable",
+      "4:no verdict: not final, or nothing was compared"
     })
 public final class Commands {
 

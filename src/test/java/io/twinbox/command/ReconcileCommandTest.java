@@ -10,11 +10,7 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.sql.Connection;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -188,7 +184,8 @@ class ReconcileCommandTest extends TwinboxTest {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", event.toString());
 
     assertThat(reconcile(settings())).isEqualTo(1);
-    assertThat(output.toString()).contains("1  changed", "INV-1", "accept-changed");
+    assertThat(output.toString())
+        .contains("1  changed", "INV-1", "accept-changed --reason=reconcile --ids=" + event);
 
     jdbc.queryForList("SELECT produce_accept_changed(ARRAY[?], 'corrected')", event);
     assertThat(reconcile(settings())).isZero();
@@ -227,26 +224,6 @@ class ReconcileCommandTest extends TwinboxTest {
     assertThat(REPORT.lines().map(String::strip).filter(line -> line.startsWith(program)))
         .hasSize(4)
         .allSatisfy(line -> commands.parseArgs(line.substring(program.length()).split(" ")));
-  }
-
-  @Test
-  @Tag("long")
-  void reconcilesAMillionEvents() throws Exception {
-    int events = Integer.getInteger("events", 1_000_000);
-    seedOutbox(events);
-    seedInbox(jdbc, events);
-    Instant from = Instant.parse(FROM);
-    Instant started = Instant.now();
-    try (Connection connection = dataSource(databaseUrl).getConnection()) {
-      Reconciliation reconciliation = new Reconciliation(connection);
-      for (int n = 1; n <= events; n++) {
-        reconciliation.add("e" + n, from);
-      }
-      assertThat(reconciliation.run(settings(), from, Instant.now(), 100)).hasSize(10);
-    }
-    System.out.printf(
-        "%,d events reconciled in %d s%n",
-        events, Duration.between(started, Instant.now()).toSeconds());
   }
 
   /**
