@@ -683,6 +683,10 @@ FROM twinbox_pause AS p;
 --   5 minutes. 10 attempts take about 20 minutes.
 --   Defined in V6.
 
+-- inbox_next_step(state text, call_state text, replay boolean, key text) RETURNS text
+--   Says what happens next to a row of inbox_message, or what an operator can do.
+--   Defined in V37.
+
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
 
@@ -839,6 +843,10 @@ FROM twinbox_pause AS p;
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Counts the changed rows that nobody has accepted, and names the newest.
 --   Defined in V33.
+
+-- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
+--   Returns the rows of a page, given by column, each with its event's id and, if it is invalid, the reason.
+--   Defined in V37.
 
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
 --   Forgets the rejected rows of a source. The audit trail keeps their keys.

@@ -16,21 +16,7 @@ SELECT wanted.id,
            ELSE ''
          END
          WHEN i.consumer IS NOT NULL THEN 'applied'
-         WHEN l.call_state = 'in flight' THEN 'its call is in flight. Try again when it has ended'
-         WHEN l.state = 'held back' THEN 'waits for an earlier message of the same ordering key'
-         WHEN l.replay OR l.state = 'due' THEN 'will be tried again at once'
-         WHEN l.id IS NOT NULL THEN CASE
-           WHEN l.state = 'retrying' AND l.call_state = 'unknown'
-             THEN 'failed, will be tried again with the same key. If the service has carried out its call, you can run call-answer'
-           WHEN l.state = 'retrying' THEN 'failed, will be tried again'
-           WHEN l.key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
-           WHEN l.call_state = 'not carried out' THEN 'dead letter whose call was refused. Run call-repeat, inbox-replay or inbox-discard'
-           WHEN l.call_state = 'unknown' THEN
-             'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'
-           WHEN l.call_state = 'carried out' THEN
-             'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'
-           ELSE 'dead letter. Run inbox-replay or inbox-discard'
-         END
+         WHEN l.id IS NOT NULL THEN inbox_next_step(l.state, l.call_state, l.replay, l.key)
          WHEN :consumer = '' THEN 'unknown, because TWINBOX_CONSUMER is not set'
          WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
          WHEN s.id IS NULL THEN 'nothing is known of this id'

@@ -1,41 +1,12 @@
 -- Queues one page of rows in a transaction of its own: new events go to the outbox, invalid rows to produce_reject.
-WITH valid AS (
-  -- Checking attributes takes half as long as storing an event, so rows that have the same ones share the check.
-  SELECT topic_name, attributes
-  FROM (SELECT DISTINCT coalesce(topic_name, :#${properties:topic.name}) AS topic_name, coalesce(attributes, '{}') AS attributes
-        FROM unnest(CAST(:#topic_name AS text[]), CAST(:#attributes AS text[])) AS r (topic_name, attributes)
-        OFFSET 0) AS r
-  WHERE coalesce(produce_invalid_json(attributes), outbox_refusal(topic_name, '', outbox_attributes(CAST(attributes AS jsonb)), NULL)) IS NULL
-),
--- OFFSET 0 has each value computed once. Unlike MATERIALIZED, it does not copy the payloads.
-checked AS (
-  SELECT p.*,
-         CASE
-           WHEN coalesce(btrim(p.event_key), '') = '' THEN 'event_key is NULL or blank'
-           WHEN octet_length(p.event_key) > 10000000 THEN 'event_key has more than 10 MB'
-           -- PostgreSQL has no NUL in texts; it arrives as its symbol.
-           WHEN concat(p.event_key, p.attributes, p.ordering_key) LIKE '%' || chr(9216) || '%' THEN 'a column contains a NUL character'
-           WHEN (p.topic_name, coalesce(p.attributes, '{}')) IN (TABLE valid)
-                AND octet_length(p.payload) < 1000000 AND coalesce(octet_length(p.ordering_key), 0) < 1000 THEN NULL
-           ELSE coalesce(produce_invalid_json(p.attributes),
-                         outbox_refusal(p.topic_name, p.payload, outbox_attributes(CAST(p.attributes AS jsonb)), p.ordering_key))
-         END AS refusal,
-         outbox_event_id(p.topic_name, p.source, p.event_key) AS id,
-         substr(sha256(p.payload), 1, 16) AS payload_hash
-  FROM (SELECT r.line, r.event_key, r.payload, r.attributes, nullif(r.ordering_key, '') AS ordering_key, r.watermark,
-               coalesce(r.topic_name, :#${properties:topic.name}) AS topic_name,
-               CAST(:#${properties:twinbox.source} AS text) AS source
-        FROM unnest(CAST(:#event_key AS text[]), CAST(:#payload AS bytea[]), CAST(:#attributes AS text[]),
-                    CAST(:#ordering_key AS text[]), CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[]))
-             WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, watermark, line)) AS p
-  OFFSET 0
-),
-page AS MATERIALIZED (
+WITH page AS MATERIALIZED (
   SELECT c.*,
          CASE WHEN c.refusal IS NULL THEN CAST(c.attributes AS jsonb) END AS parsed,
          coalesce((SELECT o.payload_hash FROM pubsub_outbox AS o WHERE o.id = c.id),
                   (SELECT d.payload_hash FROM pubsub_outbox_done AS d WHERE d.id = c.id)) AS known_hash
-  FROM checked AS c
+  FROM produce_check_rows(:#${properties:topic.name}, :#${properties:twinbox.source},
+                          CAST(:#event_key AS text[]), CAST(:#payload AS bytea[]), CAST(:#attributes AS text[]),
+                          CAST(:#ordering_key AS text[]), CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[])) AS c
 ),
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)

@@ -144,7 +144,7 @@ final class ResultTable implements ReadAhead.Source {
     }
     return column.getType().getStandardType() == StandardSQLTypeName.TIMESTAMP
         ? value.getTimestampInstant().toString()
-        // PostgreSQL has no NUL in texts. queue-events.sql rejects rows with its symbol.
+        // PostgreSQL has no NUL in texts. produce_check_rows rejects rows with its symbol.
         : value.getStringValue().replace('\0', '\u2400');
   }
 }
