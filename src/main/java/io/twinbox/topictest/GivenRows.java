@@ -1,21 +1,9 @@
 package io.twinbox.topictest;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.QueryJobConfiguration;
-import com.google.cloud.bigquery.QueryParameterValue;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
-import io.twinbox.errors.Finding;
-import io.twinbox.errors.StartupException;
-import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
-import io.twinbox.files.TopicFile;
 import io.twinbox.produce.EditedSql;
 import io.twinbox.produce.LocalLimitException;
 import io.twinbox.produce.Progress;
@@ -25,7 +13,6 @@ import io.twinbox.produce.QueryTables;
 import io.twinbox.produce.TableName;
 import io.twinbox.produce.TopicQuery;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,17 +20,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.springframework.core.env.Environment;
 
 /**
@@ -55,15 +37,7 @@ public final class GivenRows {
   /** Is set if the query should run in the local BigQuery, and there is none. */
   public static final String NO_LOCAL_BIGQUERY = "local.bigquery.missing";
 
-  /** The types that schema files and SQL name differently. */
-  private static final Map<String, String> SQL_TYPES =
-      Map.of("INTEGER", "INT64", "FLOAT", "FLOAT64", "BOOLEAN", "BOOL", "STRUCT", "RECORD");
-
-  private static final Pattern GEOGRAPHY_FUNCTION = Pattern.compile("(?i)\\b(ST|S2)_\\w+\\s*\\(");
-
   private static final Pattern NOT_FOUND = Pattern.compile("Not found: Table ([^\\s;]+)");
-
-  private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
 
   /** Unstable functions, what combines rows, and a parameter before the last WHERE. */
   private static final Pattern NOT_PLAIN =
@@ -73,9 +47,6 @@ public final class GivenRows {
   /** Caches query results, so that --watch skips BigQuery if only the handler has changed. */
   private static final Map<Map.Entry<QueryJobConfiguration, Boolean>, List<Map<String, Object>>>
       KNOWN = new ConcurrentHashMap<>();
-
-  /** A hidden field of a row, with the value for the times that the test leaves out. */
-  private static final String ARRIVAL = "twinbox arrival";
 
   /**
    * One execution of the query.
@@ -101,10 +72,7 @@ public final class GivenRows {
   private final TopicQuery query;
   private final String sql;
   private final List<TableName> read;
-  private final boolean usesGeography;
-
-  /** The conditions that compare columns with @since or @until. */
-  private final String timeFilter;
+  final GivenTables tables;
 
   public GivenRows(Path topicDir, Environment settings) {
     this.settings = settings;
@@ -112,59 +80,12 @@ public final class GivenRows {
     query = TopicQuery.read(topicDir.resolve("query.sql"), settings);
     sql = query.select();
     read = new QueryTables(sql).all();
-    usesGeography = GEOGRAPHY_FUNCTION.matcher(text(sql).code()).find();
-    timeFilter =
-        CONDITIONS
-            .splitAsStream(text(sql).uncommented())
-            .filter(condition -> condition.matches("(?is).*@(since|until)\\b.*"))
-            .collect(Collectors.joining(" "));
-  }
-
-  /** Returns the tables that have a schema file. */
-  List<String> tables() {
-    return Folders.list(topicDir, "*.schema.json").stream()
-        .map(file -> Folders.name(file).replace(".schema.json", ""))
-        .toList();
-  }
-
-  /** Returns the rows of each table in a part of a test, and rejects unknown columns. */
-  Map<String, List<?>> rows(TestFile file, Object given) {
-    Map<String, List<?>> tables = new LinkedHashMap<>();
-    for (Map.Entry<String, Object> table : file.map(given).entrySet()) {
-      String[] columns =
-          Sets.union(columns(table.getKey()).keySet(), QueryTables.PSEUDO_COLUMNS.keySet())
-              .toArray(String[]::new);
-      file.list(table.getValue()).forEach(row -> file.map(row, columns));
-      tables.put(table.getKey(), file.list(table.getValue()));
-    }
-    return tables;
-  }
-
-  /** Returns the columns of a table as in BigQuery's schema files, by name. */
-  private Map<String, JsonNode> columns(String table) {
-    String schema = Objects.requireNonNullElse(TableName.of(table).schemaIn(tables()), table);
-    Path file = topicDir.resolve(schema + ".schema.json");
-    if (!Files.exists(file)) {
-      throw new IllegalArgumentException(
-          "the columns of %1$s are not known. Write them to a file: bq show --schema %1$s > %2$s"
-              .formatted(table, file));
-    }
-    Map<String, JsonNode> columns = new LinkedHashMap<>();
-    try {
-      for (JsonNode column : new ObjectMapper().readTree(TopicFile.read(file))) {
-        columns.put(column.path("name").asText(), column);
-      }
-    } catch (JsonProcessingException e) {
-      throw new StartupException(
-          new Finding(file.toString(), 1, e.getOriginalMessage(), "Correct it."));
-    }
-    columns.keySet().removeAll(QueryTables.PSEUDO_COLUMNS.keySet());
-    return columns;
+    tables = new GivenTables(topicDir, sql);
   }
 
   /** Whether the query is too plain to give a row another key or payload when it runs again. */
   boolean isPlain() {
-    return !NOT_PLAIN.matcher(text(sql).code()).find();
+    return !NOT_PLAIN.matcher(new SqlText(sql, SqlText.Dialect.BIGQUERY).code()).find();
   }
 
   /** Whether the query asks for the current time. */
@@ -193,14 +114,15 @@ public final class GivenRows {
       job.addNamedParameter(QueryClock.PARAMETER, TopicQuery.timestamp(reading.now));
     }
     Map<String, String> given = reading.tables;
-    given.keySet().forEach(this::columns);
+    given.keySet().forEach(tables::columns);
     EditedSql edited =
         new QueryTables(setsClock ? QueryClock.set(sql) : sql)
             .replace(
                 table ->
                     table.in(given.keySet()).stream()
                         .anyMatch(name -> given.get(name).contains("\"_PARTITION")),
-                (table, withPseudoColumns) -> subquery(table, withPseudoColumns, given, job));
+                (table, withPseudoColumns) ->
+                    tables.subquery(table, withPseudoColumns, given, job));
     job.setQuery(edited.toString());
     Map.Entry<QueryJobConfiguration, Boolean> key = Map.entry(job.build(), reading.again);
     List<Map<String, Object>> events = KNOWN.get(key);
@@ -223,52 +145,11 @@ public final class GivenRows {
     }
     TableName name = TableName.of(table.group(1));
     String remedy =
-        name.schemaIn(tables()) == null
+        name.schemaIn(tables.names()) == null
             ? "Correct the name, or describe the table: bq show --schema %1$s > %1$s.schema.json"
             : "Add its rows to `given`, or `%s: []`";
     return new IllegalArgumentException(
         message.substring(0, table.end()) + ". " + remedy.formatted(name), failure);
-  }
-
-  /** Returns the query for a table's rows, which it adds to the job; null if none are given. */
-  private String subquery(
-      TableName table,
-      boolean withPseudoColumns,
-      Map<String, String> given,
-      QueryJobConfiguration.Builder job) {
-    List<String> names = table.in(given.keySet());
-    if (names.isEmpty()) {
-      return null;
-    }
-    List<String> columns = new ArrayList<>();
-    columns(names.get(names.size() - 1))
-        .forEach((name, type) -> columns.add(column(name, type, "given", "$", isFiltered(name))));
-    List<String> selects = new ArrayList<>();
-    for (String name : names) {
-      String rows = "given_" + List.copyOf(given.keySet()).indexOf(name);
-      job.addNamedParameter(rows, QueryParameterValue.string(given.get(name)));
-      selects.add(
-          "SELECT %s%s FROM UNNEST(JSON_QUERY_ARRAY(@%s)) AS given WITH OFFSET AS line"
-              .formatted(
-                  String.join(", ", columns),
-                  withPseudoColumns ? pseudoColumns(table.suffixOf(TableName.of(name))) : "",
-                  rows));
-    }
-    return "(" + String.join(" UNION ALL ", selects) + ")";
-  }
-
-  private String pseudoColumns(String suffix) {
-    StringBuilder columns = new StringBuilder();
-    for (String name : new TreeSet<>(QueryTables.PSEUDO_COLUMNS.keySet())) {
-      JsonNode type =
-          JsonNodeFactory.instance.objectNode().put("type", QueryTables.PSEUDO_COLUMNS.get(name));
-      String value =
-          suffix != null && name.equals("_TABLE_SUFFIX")
-              ? TextNode.valueOf(suffix).toString()
-              : value(type, "given", "$." + name, name.equals("_PARTITIONDATE"));
-      columns.append(", %s AS %s%s".formatted(value, QueryTables.PREFIX, name));
-    }
-    return columns.toString();
   }
 
   /** Says where given rows do not stand for one table that the query reads. */
@@ -296,15 +177,10 @@ public final class GivenRows {
     Reading all =
         Reading.ofAll(
             Maps.transformValues(
-                given, rows -> Rows.text(rows.stream().map(r -> arriving(r, arrival)).toList())));
+                given,
+                rows ->
+                    Rows.text(rows.stream().map(r -> GivenTables.arriving(r, arrival)).toList())));
     return events(all).size() > events(all.again(from, null)).size();
-  }
-
-  /** Returns a row whose missing times are this one. */
-  static Map<Object, Object> arriving(Object row, Instant time) {
-    Map<Object, Object> dated = new LinkedHashMap<>(row == null ? Map.of() : (Map<?, ?>) row);
-    dated.put(ARRIVAL, time.toString());
-    return dated;
   }
 
   /**
@@ -315,14 +191,14 @@ public final class GivenRows {
    */
   public void check(Consumer<String> note) {
     Map<String, String> empty = new LinkedHashMap<>();
-    Set<String> unused = new HashSet<>(tables());
+    Set<String> unused = new HashSet<>(tables.names());
     List<TableName> unknown = new ArrayList<>();
     for (TableName table : read) {
-      String schema = table.schemaIn(tables());
+      String schema = table.schemaIn(tables.names());
       if (schema != null) {
         empty.put(table.toString(), "[]");
         unused.remove(schema);
-        unused.removeAll(table.in(tables()));
+        unused.removeAll(table.in(tables.names()));
       } else {
         unknown.add(table);
       }
@@ -340,10 +216,6 @@ public final class GivenRows {
           "%s: query.sql is not checked against its tables, because there is no %s.schema.json"
               .formatted(topicDir, unknown.get(0)));
     }
-  }
-
-  private static SqlText text(String sql) {
-    return new SqlText(sql, SqlText.Dialect.BIGQUERY);
   }
 
   private List<Map<String, Object>> run(
@@ -371,70 +243,5 @@ public final class GivenRows {
           events.add(event);
         });
     return events;
-  }
-
-  /** Whether the query filters by this column: without a value, a row would never be found. */
-  private boolean isFiltered(String column) {
-    return timeFilter.matches("(?is).*\\b%s\\b.*".formatted(Pattern.quote(column)));
-  }
-
-  /**
-   * Returns the expression of a column, with its name.
-   *
-   * @param record where the record's JSON is
-   * @param required whether it gets a value if the test leaves it out
-   */
-  private String column(
-      String name, JsonNode column, String record, String path, boolean required) {
-    return "%s AS `%s`"
-        .formatted(value(column, record, "%s.\"%s\"".formatted(path, name), required), name);
-  }
-
-  private String value(JsonNode column, String json, String path, boolean required) {
-    String type = column.path("type").asText().toUpperCase(Locale.ROOT);
-    type = SQL_TYPES.getOrDefault(type, type);
-    if (type.equals("RANGE")) {
-      type = "RANGE<%s>".formatted(column.path("rangeElementType").path("type").asText("DATE"));
-    } else if (type.equals("GEOGRAPHY") && !usesGeography) {
-      // The local BigQuery cannot build one, and in JSON it is the same text.
-      type = "STRING";
-    }
-    String mode = column.path("mode").asText();
-    String at = "(%s, '%s')".formatted(json, path);
-    if (mode.equals("REPEATED")) {
-      JsonNode item = column.<ObjectNode>deepCopy().without("mode");
-      return "ARRAY(SELECT %s FROM UNNEST(JSON_QUERY_ARRAY%s) AS item WITH OFFSET AS i ORDER BY i)"
-          .formatted(value(item, "item", "$", false), at);
-    }
-    String value =
-        switch (type) {
-          case "RECORD" ->
-              StreamSupport.stream(column.path("fields").spliterator(), false)
-                  .map(field -> column(field.path("name").asText(), field, json, path, false))
-                  .collect(
-                      Collectors.joining(
-                          ", ", "IF(JSON_QUERY%s IS NULL, NULL, STRUCT(".formatted(at), "))"));
-          case "STRING" -> "IFNULL(JSON_VALUE%1$s, JSON_QUERY%1$s)".formatted(at);
-          case "BYTES" -> "FROM_BASE64(JSON_VALUE%s)".formatted(at);
-          case "GEOGRAPHY" -> "ST_GEOGFROMTEXT(JSON_VALUE%s)".formatted(at);
-          case "JSON" -> "PARSE_JSON(JSON_QUERY%s)".formatted(at);
-          default -> "CAST(JSON_VALUE%s AS %s)".formatted(at, type);
-        };
-    if (!required && !mode.equals("REQUIRED")
-        || type.matches("RECORD|JSON|GEOGRAPHY|INTERVAL|RANGE.*")) {
-      return value;
-    }
-    String filler =
-        switch (type) {
-          case "STRING", "BYTES" -> "''";
-          case "BOOL" -> "FALSE";
-          case "DATE", "DATETIME", "TIME", "TIMESTAMP" ->
-              "IFNULL(TIMESTAMP(JSON_VALUE(given, '$.\"%s\"')), %s)"
-                  .formatted(
-                      ARRIVAL,
-                      "TIMESTAMP_ADD(TIMESTAMP '2026-01-01 00:00:00+00', INTERVAL line MINUTE)");
-          default -> "0";
-        };
-    return "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);
   }
 }

@@ -87,7 +87,7 @@ final class Runs {
 
   private void readRuns(Map<String, Object> test) {
     Map<String, List<Object>> tables = new LinkedHashMap<>();
-    query.tables().forEach(table -> tables.put(table, new ArrayList<>()));
+    query.tables.names().forEach(table -> tables.put(table, new ArrayList<>()));
     for (Object part : file.list(test.get("runs"))) {
       Map<String, Object> run = file.map(part, "at", "given", "replace");
       Instant at = time(part == null ? test : part, run.get("at"));
@@ -123,9 +123,9 @@ final class Runs {
   }
 
   private void add(Object given, Instant at, Map<String, List<Object>> tables) {
-    for (Map.Entry<String, List<?>> table : query.rows(file, given).entrySet()) {
+    for (Map.Entry<String, List<?>> table : query.tables.rows(file, given).entrySet()) {
       List<Object> rows = tables.computeIfAbsent(table.getKey(), name -> new ArrayList<>());
-      table.getValue().forEach(row -> rows.add(GivenRows.arriving(row, at.minusSeconds(1))));
+      table.getValue().forEach(row -> rows.add(GivenTables.arriving(row, at.minusSeconds(1))));
     }
   }
 
