@@ -75,7 +75,10 @@ final class QueryWarnings {
   private void findLimits() {
     String remedy = "Remove it. To read a long history in parts, use `backfill --step`.";
     for (Select select : RowLimit.limited(query)) {
-      warn(select.clause("LIMIT").get(0), "rows beyond this LIMIT may never be sent", remedy);
+      warn(
+          select.clause("LIMIT").get(0),
+          "rows beyond this LIMIT may never be sent",
+          remedy + " For a deliberate top N, use QUALIFY ROW_NUMBER().");
     }
     query.all().stream()
         .flatMap(select -> select.clause("FROM").stream())

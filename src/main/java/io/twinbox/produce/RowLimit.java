@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 /**
  * Keeps a query's LIMIT from losing rows in one run of produce. The rows within it are queued. If
  * there are more, the run fails, so that the watermark stays before them. The exception is a query
- * that is ordered by its watermark, because the next run continues where it ends.
+ * that is ordered by its watermark, because the next run continues where it ends. A LIMIT in a
+ * subquery only gets a warning, because the result does not tell whether it has cut anything.
  */
 final class RowLimit {
 
@@ -109,15 +110,15 @@ final class RowLimit {
    * @param column the index of the watermark
    */
   List<Object[]> keep(List<Object[]> page, int column) {
-    if (number == null) {
+    if (!isOnResult) {
       return page;
     }
     List<Object[]> kept = new ArrayList<>();
     for (Object[] row : page) {
       Instant watermark = row[column] == null ? previous : Instant.parse((String) row[column]);
-      isOrdered &= !isOnResult || !watermark.isBefore(previous);
+      isOrdered &= !watermark.isBefore(previous);
       previous = watermark;
-      if (++rows <= limit || !isOnResult) {
+      if (++rows <= limit) {
         kept.add(row);
         newest = watermark.isAfter(newest) && !watermark.isAfter(start) ? watermark : newest;
       }
@@ -131,14 +132,16 @@ final class RowLimit {
    * @param watermark where the run has started; null for a backfill, whose steps are read once
    */
   void finish(Instant watermark, Consumer<String> warning) {
-    if (number == null) {
+    if (number == null || (isOnResult && rows <= limit)) {
       return;
     }
     String at = "query.sql:%d: LIMIT %d ".formatted(sql.line(number.position()), limit);
-    if (isOnResult ? rows <= limit : rows != limit) {
-      if (!isOnResult) {
-        warning.accept(at + "is in a subquery, and may hide rows without an error. Remove it");
-      }
+    String topN =
+        "If you want only the top %d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %d instead"
+            .formatted(limit, limit);
+    if (!isOnResult) {
+      warning.accept(
+          at + "is in a subquery, and may hide rows without an error. Remove it. " + topN);
     } else if (isOrdered && watermark != null && newest.isAfter(watermark)) {
       warning.accept(
           at
@@ -146,7 +149,8 @@ final class RowLimit {
     } else {
       throw new IllegalStateException(
           at
-              + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest");
+              + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest. "
+              + topN);
     }
   }
 }

@@ -20,12 +20,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "%s LIMIT 10; -- for now",
-        "(%s ORDER BY updated_at DESC LIMIT 10)",
-        "WITH few AS (%s LIMIT 10) SELECT * FROM few"
-      })
+  @ValueSource(strings = {"%s LIMIT 10; -- for now", "(%s ORDER BY updated_at DESC LIMIT 10)"})
   void aRunThatIsCutOffFailsAndKeepsTheWatermarkUntilTheLimitIsRemoved(String around) {
     set("twinbox.produce.lookback", "0s");
     rows(15);
@@ -45,6 +40,31 @@ class RowLimitTest extends ProduceFixture {
     limit("%s LIMIT 10");
     run();
     assertThat(watermark()).isEqualTo("2026-03-01 10:00:09");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 15})
+  void aLimitInASubqueryFailsNoRun(int rows) {
+    rows(rows);
+    limit("WITH few AS (%s ORDER BY updated_at DESC LIMIT 10) SELECT * FROM few");
+    run();
+    assertThat(queued()).hasSize(10);
+    assertThat(watermark()).isEqualTo("2026-03-01 10:00:%02d".formatted(rows - 1));
+  }
+
+  @Test
+  void theErrorNamesTheFormOfADeliberateTopNWhichSendsTheSameRowsOnce() {
+    rows(15);
+    limit("%s ORDER BY updated_at DESC LIMIT 10");
+    assertCut();
+    assertThat((String) lastRun().get("error"))
+        .contains("QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= 10");
+
+    limit("%s QUALIFY ROW_NUMBER() OVER (ORDER BY updated_at DESC) <= 10");
+    run();
+    assertThat(queued()).hasSize(10).doesNotContain("4");
+    assertThat(watermark()).isEqualTo("2026-03-01 10:00:14");
+    assertThat(TopicQuery.warnings(QUERY_FILE, twinbox.getEnvironment())).isEmpty();
   }
 
   @Test
