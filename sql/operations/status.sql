@@ -30,4 +30,14 @@ GROUP BY topic_name
 UNION ALL
 SELECT CASE part WHEN 'consume' THEN 'inbox' ELSE 'outbox' END, name, part || ' paused', 1, who || ': ' || reason, NULL
 FROM twinbox_pause
+UNION ALL
+SELECT 'inbox', s.consumer, 'amounts differ', r.differing,
+       format('%s: %s. overview shows the groups that differ.', s.name, reconcile_describe(r.totals)), NULL
+FROM reconcile_status() AS s
+JOIN reconcile_result AS r ON r.id = s.verdict AND s.state = 'different'
+UNION ALL
+SELECT 'inbox', consumer, 'reconcile overdue', count(*), 'No nightly run has balanced for two nights. overview says why.', NULL
+FROM reconcile_status()
+WHERE state = 'overdue'
+GROUP BY consumer
 ORDER BY 1 DESC, 2, 3

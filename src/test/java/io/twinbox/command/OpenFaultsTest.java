@@ -118,6 +118,20 @@ class OpenFaultsTest extends CommandTestBase {
   }
 
   @Test
+  void statusShowsAmountsThatDifferAndANightlyRunThatIsOverdue() throws IOException {
+    record("different", true, 1, 20);
+    assertThat(rows("status", "part", "name", "state", "count", "example_error"))
+        .containsExactly(
+            "inbox ledger amounts differ 1 revenue: EUR total 100.00 in BigQuery, 99.99 in PostgreSQL. overview shows the groups that differ.");
+
+    expect("{revenue}", true);
+    record("balanced", true, 1, 21);
+    assertThat(rows("status")).isEmpty();
+    age(51);
+    assertThat(rows("status", "name", "state")).containsExactly("ledger reconcile overdue");
+  }
+
+  @Test
   void aNightlyRunIsOverdueTwoNightsAfterOptingInOrAfterItLastBalanced() throws IOException {
     expect("{revenue}", false);
     age(100);
