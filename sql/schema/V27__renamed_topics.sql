@@ -24,27 +24,35 @@ COMMENT ON FUNCTION produce_recall_names(text, text, text) IS
 
 CREATE FUNCTION twinbox_copies(its_consumer text, new_topic text)
 RETURNS SETOF uuid
-LANGUAGE sql
+-- Not in SQL, because it calls functions of V28.
+LANGUAGE plpgsql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  WITH event AS NOT MATERIALIZED (
+BEGIN
+  RETURN QUERY
+  WITH sent AS NOT MATERIALIZED (
     SELECT id, topic_name, source, payload_hash FROM pubsub_outbox JOIN pubsub_outbox_queue USING (seq, topic_name)
     UNION ALL
     SELECT id, topic_name, source, payload_hash FROM pubsub_outbox_done WHERE message_id IS NOT NULL
   ),
   name AS (
     SELECT setting, value FROM twinbox_name WHERE used_by = its_consumer
+  ),
+  copy AS (
+    SELECT id
+    FROM sent
+    WHERE topic_name = new_topic
+      AND source IN (SELECT source FROM produce_watermark)
+      AND payload_hash IN (
+        SELECT payload_hash FROM sent WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
+      -- A key from the payload stays the same.
+      AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
   )
-  SELECT DISTINCT id
-  FROM event
-  WHERE topic_name = new_topic
-    AND source IN (SELECT source FROM produce_watermark)
-    AND payload_hash IN (
-      SELECT payload_hash FROM event WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
-    AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = CAST(id AS text))
-    -- A key from the payload stays the same.
-    AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
+  SELECT DISTINCT event
+  FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(TABLE copy))
+  WHERE NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key);
+END
 $$;
 
 COMMENT ON FUNCTION twinbox_copies(text, text) IS

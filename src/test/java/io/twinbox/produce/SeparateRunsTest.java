@@ -104,6 +104,30 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
+  void aConsumerWithItsOwnKeyGetsTheNewTopicNameOncePublishedCopiesAreErased() {
+    String key = "payload.id,attributes.outbox_id";
+    jdbc.update(
+        "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', ?)",
+        key);
+    jdbc.execute(
+        """
+        INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('sales', 's', now());
+        SELECT outbox_put(topic, '{"id": 1}', event_key => '1', source => 's') FROM unnest('{orders,sales}'::text[]) AS topic;
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT id, topic_name, source, payload_hash, 'm' FROM pubsub_outbox
+        """);
+    String accept = "SELECT twinbox_accept_name('topic.name', 'ledger', 'sales', 'test')";
+    assertThatThrownBy(() -> jdbc.execute(accept)).hasMessageContaining("would apply 1 of them");
+
+    jdbc.queryForList(
+        "SELECT * FROM twinbox_erase('sales', 's', 'ledger', ?, ARRAY(SELECT CAST(twinbox_copies('ledger', 'sales') AS text)), 'copies')",
+        key);
+
+    assertThat(jdbc.queryForObject(accept, Long.class)).isOne();
+  }
+
+  @Test
   void produceWorksWithASerializablePool() {
     addRows(0, 1_000, "2026-03-01T10:00:00Z");
     // Parts of a page that run side by side now overlap.
