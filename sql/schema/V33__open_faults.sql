@@ -130,10 +130,11 @@ AS $$
   LEFT JOIN LATERAL (
     SELECT id
     FROM reconcile_result AS d
-    WHERE consumer = p.consumer AND name = p.name AND result = 'different' AND checked_at > coalesce(confirmed.at, '-infinity')
+    WHERE consumer = p.consumer AND name = p.name AND result = 'different'
+      -- The span of a nightly run moves on with the billing period. Its end can move back, as during a backfill.
       AND NOT EXISTS (SELECT FROM reconcile_result
                       WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
-                        AND since <= d.since AND until >= d.until)
+                        AND (scheduled OR since <= d.since) AND until >= d.until)
     ORDER BY checked_at DESC
     LIMIT 1) AS different ON true
   CROSS JOIN LATERAL (SELECT CASE WHEN p.scheduled_since IS NOT NULL THEN greatest(p.scheduled_since, confirmed.at) END) AS unconfirmed (since)
@@ -141,7 +142,7 @@ AS $$
 $$;
 
 COMMENT ON FUNCTION reconcile_status() IS
-  'Where each pair stands. A difference stands until a later scheduled run balances, or a later run whose span covers it. verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL unless a nightly run is expected.';
+  'Where each pair stands. A difference stands until a later run balances whose span covers it. A scheduled run need only cover its end. verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL unless a nightly run is expected.';
 
 CREATE FUNCTION reconcile_describe(amounts jsonb)
 RETURNS text

@@ -136,7 +136,9 @@ public final class Ledger {
         settled.moving() > 0
             ? "Events on their way: %,d.".formatted(settled.moving())
             : "produce may not have read the newest rows yet.";
-    if (settled.produceFails()) {
+    if (settled.paused() != null) {
+      cause = settled.paused() + " is paused.";
+    } else if (settled.produceFails()) {
       cause = "The last run of produce has failed. Run the command produce-runs to see why.";
     }
     return settled.until().isAfter(since)

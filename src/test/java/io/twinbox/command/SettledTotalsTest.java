@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -137,6 +138,35 @@ class SettledTotalsTest extends TotalsTestBase {
     row("before it", "EUR", "1", "1", ago(500).toString());
 
     assertResult("balanced", ago(425));
+  }
+
+  @Test
+  void aNightlyRunThatEndsBeforeADifferenceDoesNotEndIt() throws Exception {
+    settings.put("twinbox.consumer", "ledger");
+    row("before the backfill", "EUR", "1", "1", ago(500).toString());
+    jdbc.execute("UPDATE booking SET amount = 10.01 WHERE customer = 'early'");
+    assertResult("different", ago(240), "--scheduled");
+
+    produceRun("a range", 5);
+    assertResult("balanced", ago(425), "--scheduled");
+    assertThat(rows("reconcile-status", "state")).containsExactly("different");
+
+    jdbc.execute("UPDATE booking SET amount = 10 WHERE customer = 'early'");
+    jdbc.execute("DELETE FROM produce_run WHERE backfill <> ''");
+    assertResult("balanced", ago(240), "--scheduled");
+    assertThat(rows("reconcile-status", "state")).containsExactly("balanced");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"produce, orders", "dispatch, orders", "consume, ledger"})
+  void aResultThatIsNotFinalNamesThePause(String part, String name) {
+    jdbc.update(
+        "INSERT INTO twinbox_pause (part, name, reason) VALUES (?, ?, 'INC-7'), ('consume', 'another', 'INC-8')",
+        part,
+        name);
+
+    assertResult("not final", now, "--until=" + now);
+    assertThat(balance().get("reason").asText()).startsWith(part + " of " + name + " is paused.");
   }
 
   @Test
