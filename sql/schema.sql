@@ -157,8 +157,8 @@ CREATE TABLE reconcile_result (
   -- The sums over all groups, by currency if there is such a column: [{"group": {"currency": "EUR"}, "column": "total",
   -- "bigquery": "100.00", "postgres": "10.00", "difference": "-90.00"}].
   totals jsonb NOT NULL,
-  -- The first differences, in the form of totals. A side that does not have the group is null. Groups may name people, so a
-  -- later result removes them after 35 days.
+  -- The first differences, in the form of totals. A side that does not have the group is null. Groups may name people, so
+  -- maintain removes them after 35 days.
   examples jsonb NOT NULL,
   bytes_billed bigint NOT NULL,
   CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
@@ -891,9 +891,9 @@ FROM twinbox_pause AS p;
 --   Defined in V32.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
---   Where each pair stands. A difference stands until a later scheduled run balances, or a later run whose span covers it.
---   verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL unless a
---   nightly run is expected.
+--   Where each pair stands. A difference stands until a later run balances whose span covers it. A scheduled run need only
+--   cover its end. verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL
+--   unless a nightly run is expected.
 --   Defined in V33.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)

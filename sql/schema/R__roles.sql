@@ -104,6 +104,7 @@ BEGIN
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
+  GRANT UPDATE (examples) ON reconcile_result TO twinbox_maintain;
   -- Locking a row takes an UPDATE right. This column is generated, so nobody can write it.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
 

@@ -28,14 +28,13 @@ COMMENT ON COLUMN reconcile_result.differing IS 'How many of the groups differ.'
 COMMENT ON COLUMN reconcile_result.totals IS
   'The sums over all groups, by currency if there is such a column: [{"group": {"currency": "EUR"}, "column": "total", "bigquery": "100.00", "postgres": "10.00", "difference": "-90.00"}].';
 COMMENT ON COLUMN reconcile_result.examples IS
-  'The first differences, in the form of totals. A side that does not have the group is null. Groups may name people, so a later result removes them after 35 days.';
+  'The first differences, in the form of totals. A side that does not have the group is null. Groups may name people, so maintain removes them after 35 days.';
 
 CREATE FUNCTION reconcile_record(comparison jsonb)
 RETURNS void
 LANGUAGE sql
 SET search_path FROM CURRENT
 AS $$
-  UPDATE reconcile_result SET examples = '[]' WHERE checked_at < now() - interval '35 days' AND examples <> '[]';
   INSERT INTO reconcile_result
     (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed)
   SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed

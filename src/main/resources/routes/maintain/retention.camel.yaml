@@ -17,6 +17,9 @@
             id: retention-erase
             uri: sql:classpath:sql/maintain/erase-discarded.sql
         - to:
+            id: retention-erase-groups
+            uri: sql:classpath:sql/maintain/erase-groups.sql
+        - to:
             id: retention-delete
             uri: sql
             parameters:

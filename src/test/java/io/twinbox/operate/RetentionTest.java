@@ -7,6 +7,7 @@ import io.twinbox.testing.TwinboxTest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
@@ -110,6 +111,23 @@ class RetentionTest extends TwinboxTest {
         .isEqualTo(Map.of("orders", 0L, "stopped", 3L, "forgotten", 9L, "consumer gone", 4L));
     maintain("", "", "1d");
     assertThat(topicsWithPayloads()).containsExactly("stopped");
+  }
+
+  @Test
+  @Tag("slow")
+  void theGroupsOfAResultOfReconcileAreErasedAlthoughNoOtherRunFollows() {
+    jdbc.execute(
+        """
+        INSERT INTO reconcile_result
+          (topic_name, consumer, name, scheduled, checked_at, since, until, result, groups, differing, totals, examples, bytes_billed)
+        SELECT 'orders', 'ledger', days, false, now() - days * interval '1 day', now(), now(), 'different', 1, 1, '[]', '["Erika"]', 0
+        FROM unnest(ARRAY[34, 36]) AS days
+        """);
+
+    start("maintain");
+
+    eventually().until(() -> count("reconcile_result WHERE examples = '[]' AND name = '36'") == 1);
+    assertThat(count("reconcile_result WHERE examples <> '[]'")).isOne();
   }
 
   @Test
