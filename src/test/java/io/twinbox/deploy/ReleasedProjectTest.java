@@ -1,0 +1,75 @@
+package io.twinbox.deploy;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.TwinboxApplication;
+import io.twinbox.command.Commands;
+import io.twinbox.dev.TwinboxDev;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.util.FileSystemUtils;
+
+/** What {@code init --query} of 0.5.0 wrote, and the objects that it rendered then. */
+@Tag("slow")
+class ReleasedProjectTest {
+
+  private static final Path RELEASED = Path.of("src/test/resources/released");
+  private static final TwinboxDev DEV = new TwinboxDev();
+
+  @TempDir private Path project;
+
+  @Test
+  void aProjectOf050PassesAndKeepsItsObjectsAfterAnUpdate() throws IOException {
+    FileSystemUtils.copyRecursively(RELEASED.resolve("55a1fdc-project"), project);
+    // Stands for the copy of Twinbox's manifests, which update replaces.
+    Files.createDirectories(project.resolve("deploy/twinbox/k8s/processes"));
+
+    run("update");
+
+    assertThat(run("check")).contains("ledger: no mistakes found");
+    assertThat(run("test")).contains("2 passed");
+    assertThat(Rendered.from(project.resolve("deploy")).manifests())
+        .map(ReleasedProjectTest::identity)
+        .containsExactlyInAnyOrderElementsOf(
+            Files.readAllLines(RELEASED.resolve("55a1fdc-project.objects")));
+  }
+
+  /** A change of these would leave an old object running, fail to apply, or lose rights. */
+  private static String identity(JsonNode manifest) {
+    return Stream.of(
+            "/kind",
+            "/metadata/namespace",
+            "/metadata/name",
+            "/spec/selector",
+            "/spec/podSelector",
+            "/spec/template/spec/serviceAccountName",
+            "/spec/jobTemplate/spec/template/spec/serviceAccountName",
+            "/metadata/annotations/iam.gke.io~1gcp-service-account")
+        .map(manifest::at)
+        .filter(value -> !value.isMissingNode())
+        .map(value -> value.isTextual() ? value.asText() : value.toString())
+        .collect(joining(" "));
+  }
+
+  private String run(String command) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    int exitCode =
+        Commands.line(new MockEnvironment(), TwinboxApplication::run, DEV)
+            .setOut(out)
+            .setErr(out)
+            .execute(command, project.toString());
+    assertThat(exitCode).as("%s", text).isZero();
+    return text.toString();
+  }
+}

@@ -1,0 +1,18 @@
+# The whole project: kubectl apply --force -k deploy
+namespace: twinbox
+resources:
+  - twinbox/k8s/environment
+  - ../topics/orders
+  - ../topics/orders/ledger
+# These replace PROJECT by the one in environment.properties.
+transformers:
+  - twinbox/k8s/project
+  - twinbox/k8s/project/keda
+  # Remove this one if the image is not in that project's Artifact Registry.
+  - twinbox/k8s/project/registry
+images:
+  - name: twinbox
+    newName: europe-docker.pkg.dev/PROJECT/twinbox/twinbox
+    newTag: 0.5.0
+configMapGenerator:
+  - {name: environment, behavior: merge, envs: [environment.properties]}
