@@ -78,7 +78,7 @@ class ReferenceTest {
     }
     String manual =
         (readAll("docs", ".md") + read("README.md") + read("SECURITY.md"))
-            .replace(section("docs/upgrade.md", "From 0.1.0"), "");
+            .replace(section("docs/upgrade-from-early-versions.md", "From 0.1.0"), "");
     // Neither a package (io.twinbox.call), a path (k8s/twinbox.json) nor a label
     // (twinbox.io/topic).
     String setting = "(?<![\\w./-])(twinbox(?:\\.[a-z_-]++)++(?!/)|TWINBOX_[A-Z_]+)";

@@ -91,7 +91,7 @@ class RollingUpgradeTest extends TwinboxTest {
         current.sigterm();
         current.exitCode(Duration.ofMinutes(3));
       }
-      // docs/upgrade.md has this statement for a rollback.
+      // docs/upgrade-from-early-versions.md has this statement for a rollback.
       jdbc.execute(
           """
           UPDATE transactional_inbox_dead_letter
