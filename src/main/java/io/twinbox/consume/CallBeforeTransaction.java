@@ -14,6 +14,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The step of the route attempt that calls an external service, and its condition. */
@@ -48,12 +49,17 @@ class CallBeforeTransaction implements Predicate, Processor {
 
   @Override
   public void process(Exchange exchange) {
+    // A rollback would forget the call, and it would be made again.
+    if (TransactionSynchronizationManager.isActualTransactionActive()) {
+      throw Delivery.mishandled();
+    }
     Delivery delivery = Delivery.of(exchange);
     // The repair outbox-republish sets it.
     String createdAt = delivery.message.getAttributesOrDefault("outbox_created_at", null);
     if (createdAt != null && delivery.key != null) {
       calls.republished(delivery.key, createdAt);
     }
+    delivery.callUnfinished = true;
     calls.call(
         new Event(
             delivery.key,
@@ -63,6 +69,7 @@ class CallBeforeTransaction implements Predicate, Processor {
         delivery.call,
         request -> Messages.copy(delivery.message, request),
         query -> read(delivery, query));
+    delivery.callUnfinished = false;
     transactions.acquireUninterruptibly();
     exchange
         .getExchangeExtension()

@@ -57,6 +57,9 @@ final class Delivery implements SafeCopyProperty {
   /** What has become of the consumer's call. */
   final CallOutcome call = new CallOutcome();
 
+  /** Stays set if the call fails, because an edited route may hide that. */
+  boolean callUnfinished;
+
   private long memory;
   private boolean keepsOrder = true;
   private boolean mayShare;

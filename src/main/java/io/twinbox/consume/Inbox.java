@@ -122,6 +122,9 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
     if (delivery.call.began == null && calls.hasRoute()) {
       throw new RetryException(Retry.SOON, "The call was left to another delivery of the message");
     }
+    if (delivery.callUnfinished) {
+      throw Delivery.mishandled();
+    }
     if (delivery.call.response != null) {
       exchange.setVariable(IdempotentCaller.RESPONSE, delivery.call.response);
     }

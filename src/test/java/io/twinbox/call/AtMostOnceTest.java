@@ -10,12 +10,17 @@ import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.support.PluginHelper;
+import org.apache.camel.support.ResourceHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /** Two pods with {@code repeat-call=0s}, and a service that sends a mail for each request. */
@@ -218,6 +224,79 @@ class AtMostOnceTest extends TwinboxTest {
 
     assertThat((String) onlyGroup().get("error")).contains("mail_response_check");
     assertThat(service.requests()).hasSize(1);
+  }
+
+  /** Runs the test with other steps in the built-in route attempt. */
+  private void withAttempt(String steps, Runnable test) throws Exception {
+    String shipped =
+        Files.readString(Path.of("src/main/resources/routes/consume/attempt.camel.yaml"));
+    loadAttempt(shipped.substring(0, shipped.indexOf("steps:")) + "steps: " + steps);
+    try {
+      test.run();
+    } finally {
+      loadAttempt(shipped);
+    }
+  }
+
+  private void loadAttempt(String route) throws Exception {
+    for (ConfigurableApplicationContext pod : running()) {
+      PluginHelper.getRoutesLoader(pod.getBean(CamelContext.class))
+          .updateRoutes(ResourceHelper.fromString("attempt.camel.yaml", route));
+    }
+  }
+
+  @Test
+  void anEditThatPutsTheCallIntoATransactionMakesNoRequest() throws Exception {
+    respond(200, "unusable");
+    withAttempt(
+        "[{transacted: {steps: [{process: {ref: callBeforeTransaction}}, {to: 'direct:apply'}]}}]",
+        () -> {
+          mail("first");
+          eventually().until(() -> count("inbox_dead") == 1 || service.requests().size() > 1);
+        });
+
+    assertThat(service.requests()).isEmpty();
+    assertThat((String) onlyGroup().get("error")).contains("edit-built-in-routes.md");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {429, 502})
+  void anEditThatHidesAFailedCallDoesNotApplyItsMessage(int status) throws Exception {
+    respond(status, "");
+    withAttempt(
+        """
+        [{doTry: {steps: [{process: {ref: callBeforeTransaction}}], \
+        doCatch: [{exception: [java.lang.Exception], steps: [{log: hidden}]}]}}, {to: 'direct:apply'}]
+        """,
+        () -> {
+          mail("first");
+          eventually().until(() -> backlog() == 0 && count("inbox_dead") + count("mail") == 1);
+        });
+
+    assertThat(count("mail")).isZero();
+    assertThat(onlyGroup())
+        .containsEntry("call_state", status == 429 ? "not carried out" : "unknown");
+  }
+
+  @Test
+  void aBacklogInWhichEachMessageComesTwiceSendsEachMailOnceAfterAPause() throws Exception {
+    operate("pause", Map.of());
+    eventually().until(() -> count("twinbox_pause_status WHERE confirmed = 2") == 1);
+    publish(
+        IntStream.range(0, 200)
+            .mapToObj(i -> message("{}", Map.of("outbox_id", "mail " + i / 2), ""))
+            .toList());
+    for (ConfigurableApplicationContext pod : running()) {
+      pod.getBean(CamelContext.class).getRouteController().stopRoute("consume");
+      pod.getBean(CamelContext.class).getRouteController().startRoute("consume");
+    }
+    pubSub.expireLeases();
+    assertThat(service.requests()).isEmpty();
+    operate("resume", Map.of());
+
+    assertThat(awaitResponses(100)).containsOnly("sent");
+    eventually().until(() -> count("inbox_message") == 0);
+    assertThat(service.requests()).extracting(Request::key).hasSize(100).doesNotHaveDuplicates();
   }
 
   private String groupOfThree() {
