@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.call.OpenCalls.Known;
 import io.twinbox.database.SqlResources;
+import io.twinbox.errors.SqlState;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.testing.TwinboxTest;
@@ -196,6 +197,43 @@ class OpenCallsTest extends TwinboxTest {
         .map(Known::forgotten)
         .containsExactlyInAnyOrder(true, false);
     assertThat(count("transactional_inbox_call WHERE open_calls = 1")).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "serializable"})
+  void aDeliveryThatWaitsForTheCommitOfAnotherMakesNoSecondCall(String isolation)
+      throws SQLException {
+    repeatCall(Duration.ZERO);
+    jdbc.execute(
+        "ALTER DATABASE %s SET default_transaction_isolation TO '%s'"
+            .formatted(jdbc.queryForObject("SELECT current_database()", String.class), isolation));
+    jdbc.execute("ALTER FUNCTION call_begin SET lock_timeout TO 0");
+    begin("E1");
+    CompletableFuture<Known> second;
+    try (Connection first = as("consume").getConnection()) {
+      first.setAutoCommit(false);
+      JdbcClient apply = JdbcClient.create(new SingleConnectionDataSource(first, true));
+      apply
+          .sql(SqlResources.read("sql/consume/take-key.sql"))
+          .params("ledger", "E1")
+          .query()
+          .singleRow();
+      apply
+          .sql(SqlResources.read("sql/consume/forget.sql"))
+          .params(Map.of("consumer", "ledger", "key", "E1"))
+          .query()
+          .singleRow();
+      second = CompletableFuture.supplyAsync(() -> begin("E1"));
+      awaitBlockedSessions(1);
+      first.commit();
+    }
+
+    if (isolation.equals("serializable")) {
+      assertThatThrownBy(second::join).matches(SqlState::isSerializationFailure);
+    } else {
+      assertThat(second.join()).isNull();
+    }
+    assertThat(count("transactional_inbox_call")).isZero();
   }
 
   @Test
