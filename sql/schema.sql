@@ -910,7 +910,7 @@ FROM twinbox_pause AS p;
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
---   Defined in V20.
+--   Defined in V20, V36.
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
 --   A step of twinbox_resolve. How to write each reading of an ambiguous id.

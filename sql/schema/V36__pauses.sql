@@ -131,3 +131,24 @@ AS $$
 $$;
 
 COMMENT ON FUNCTION twinbox_hold_pause(text) IS 'Returns the consumer''s pause, and makes twinbox_resume wait until this transaction has ended.';
+
+-- As in V20, but for pauses, whose id is the part and the name.
+CREATE OR REPLACE FUNCTION twinbox_audit_describe()
+RETURNS trigger
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  IF new.action IN ('inbox_replay', 'inbox_discard', 'call_answer', 'call_repeat', 'call_never_made') THEN
+    SELECT string_agg(DISTINCT consumer, ', '), array_remove(array_agg(idempotency_key), NULL) INTO new.name, new.keys
+    FROM transactional_inbox_dead_letter
+    WHERE id = ANY (ARRAY(SELECT CAST(given AS bigint) FROM unnest(new.ids) AS given WHERE given ~ '^[0-9]{1,18}$'));
+  ELSIF new.action IN ('pause', 'resume') THEN
+    new.name := substring(new.ids[1] FROM ' (.*)');
+  ELSE
+    new.name := coalesce((SELECT topic_name FROM pubsub_outbox WHERE id = twinbox_uuid(new.ids[1])),
+                         (SELECT topic_name FROM pubsub_outbox_done WHERE id = twinbox_uuid(new.ids[1])));
+  END IF;
+  RETURN new;
+END
+$$;

@@ -6,6 +6,8 @@ import com.google.pubsub.v1.Subscription;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +98,31 @@ class PauseTest extends CommandTestBase {
         .contains("outbox paused " + why, "inbox paused " + why);
     assertThat(rows("status", "name", "state"))
         .containsExactly("orders dispatch paused", "ledger consume paused");
+  }
+
+  @Test
+  void maintainMayPauseEachPartAndTheAuditTrailNamesIt() throws IOException {
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
+    List<String> parts = List.of("consume", "dispatch", "produce");
+
+    parts.forEach(part -> repair("pause --wait --part=" + part));
+    assertThat(rows("pauses", "part")).isEqualTo(parts);
+    assertThat(rows("status", "state")).hasSize(3);
+    assertThat(rows("overview", "state")).contains("paused");
+    assertThat(repair("inbox-history")).contains("Now resume consume.");
+    parts.forEach(part -> repair("resume --part=" + part));
+
+    assertThat(count("twinbox_pause")).isZero();
+    assertThat(rows("audit", "action", "name"))
+        .containsExactly(
+            "resume orders",
+            "resume orders",
+            "resume ledger",
+            "pause orders",
+            "pause orders",
+            "pause ledger");
   }
 
   @Test
