@@ -40,7 +40,7 @@ class ReferenceTest {
   void theReferenceListsExactlyTheCommands() throws IOException {
     String commands = section("docs/reference.md", "Commands");
     List<String> listed = new ArrayList<>(find(FIRST_COLUMN, commands));
-    listed.addAll(find(FIRST_COLUMN, section("docs/reference.md", "Operations")));
+    listed.addAll(find("`([a-z][a-z-]+)`", section("docs/reference.md", "Operations")));
     assertThat(listed)
         .containsExactlyInAnyOrderElementsOf(
             Commands.line(noTopic, settings -> {}, null).getSubcommands().keySet());

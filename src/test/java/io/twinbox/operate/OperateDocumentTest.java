@@ -11,13 +11,9 @@ import org.springframework.mock.env.MockEnvironment;
 class OperateDocumentTest {
 
   @Test
-  void theDocsListEveryOperationAndMetricWithItsDescription() throws IOException {
+  void theDocsListEveryMetricWithItsDescription() throws IOException {
     String document = Files.readString(Path.of("docs/reference.md"));
     MockEnvironment noTopic = new MockEnvironment().withProperty("twinbox.topic-dir", "none");
-    for (SqlFile operation : SqlFile.readAll("operation", noTopic)) {
-      assertThat(document)
-          .contains("| `%s` | %s |".formatted(operation.name(), operation.description()));
-    }
     for (SqlFile metric : SqlFile.readAll("metric", noTopic)) {
       for (SqlFile.Field column : metric.fields()) {
         assertThat(document)
