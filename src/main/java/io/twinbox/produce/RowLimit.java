@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 /**
  * Keeps a query's LIMIT from losing rows in one run of produce. The rows within it are queued. If
  * there are more, the run fails, so that the watermark stays before them. The exception is a query
- * that is ordered by its watermark, because the next run continues where it ends. A LIMIT in a
- * subquery only gets a warning, because the result does not tell whether it has cut anything.
+ * that is ordered by its watermark, because the next run continues where it ends.
  */
 final class RowLimit {
 
@@ -110,15 +109,15 @@ final class RowLimit {
    * @param column the index of the watermark
    */
   List<Object[]> keep(List<Object[]> page, int column) {
-    if (!isOnResult) {
+    if (number == null) {
       return page;
     }
     List<Object[]> kept = new ArrayList<>();
     for (Object[] row : page) {
       Instant watermark = row[column] == null ? previous : Instant.parse((String) row[column]);
-      isOrdered &= !watermark.isBefore(previous);
+      isOrdered &= !isOnResult || !watermark.isBefore(previous);
       previous = watermark;
-      if (++rows <= limit) {
+      if (++rows <= limit || !isOnResult) {
         kept.add(row);
         newest = watermark.isAfter(newest) && !watermark.isAfter(start) ? watermark : newest;
       }
@@ -132,16 +131,14 @@ final class RowLimit {
    * @param watermark where the run has started; null for a backfill, whose steps are read once
    */
   void finish(Instant watermark, Consumer<String> warning) {
-    if (number == null || (isOnResult && rows <= limit)) {
+    if (number == null) {
       return;
     }
     String at = "query.sql:%d: LIMIT %d ".formatted(sql.line(number.position()), limit);
-    String topN =
-        "If you want only the top %d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %d instead"
-            .formatted(limit, limit);
-    if (!isOnResult) {
-      warning.accept(
-          at + "is in a subquery, and may hide rows without an error. Remove it. " + topN);
+    if (isOnResult ? rows <= limit : rows != limit) {
+      if (!isOnResult) {
+        warning.accept(at + "is in a subquery, and may hide rows without an error. Remove it");
+      }
     } else if (isOrdered && watermark != null && newest.isAfter(watermark)) {
       warning.accept(
           at
@@ -149,8 +146,8 @@ final class RowLimit {
     } else {
       throw new IllegalStateException(
           at
-              + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest. "
-              + topN);
+              + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest."
+              + " If you want only the top %1$d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %1$d instead".formatted(limit));
     }
   }
 }

@@ -20,7 +20,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"%s LIMIT 10; -- for now", "(%s ORDER BY updated_at DESC LIMIT 10)"})
+  @ValueSource(strings = {"%s LIMIT 10; -- for now", "(%s ORDER BY updated_at DESC LIMIT 10)", "WITH few AS (%s LIMIT 10) SELECT * FROM few"})
   void aRunThatIsCutOffFailsAndKeepsTheWatermarkUntilTheLimitIsRemoved(String around) {
     set("twinbox.produce.lookback", "0s");
     rows(15);
@@ -40,16 +40,6 @@ class RowLimitTest extends ProduceFixture {
     limit("%s LIMIT 10");
     run();
     assertThat(watermark()).isEqualTo("2026-03-01 10:00:09");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {10, 15})
-  void aLimitInASubqueryFailsNoRun(int rows) {
-    rows(rows);
-    limit("WITH few AS (%s ORDER BY updated_at DESC LIMIT 10) SELECT * FROM few");
-    run();
-    assertThat(queued()).hasSize(10);
-    assertThat(watermark()).isEqualTo("2026-03-01 10:00:%02d".formatted(rows - 1));
   }
 
   @Test
