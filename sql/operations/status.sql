@@ -1,5 +1,5 @@
 -- Counts the events and messages that are waiting, failing, held back or dead, and the changed rows that were not sent, for every topic and consumer in the database, with their commonest errors.
--- It also says what is paused.
+-- It also says what is paused, and whose amounts differ.
 WITH stuck (part, name, state, error) AS (
   SELECT 'outbox', topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN due_at > now() THEN 'waiting' ELSE 'due' END, last_error
   FROM pubsub_outbox_queue
