@@ -147,7 +147,8 @@ final class RowLimit {
       throw new IllegalStateException(
           at
               + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest."
-              + " If you want only the top %1$d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %1$d instead".formatted(limit));
+              + " If you want only the top %1$d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %1$d instead"
+                  .formatted(limit));
     }
   }
 }

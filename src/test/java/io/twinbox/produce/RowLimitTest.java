@@ -20,7 +20,12 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"%s LIMIT 10; -- for now", "(%s ORDER BY updated_at DESC LIMIT 10)", "WITH few AS (%s LIMIT 10) SELECT * FROM few"})
+  @ValueSource(
+      strings = {
+        "%s LIMIT 10; -- for now",
+        "(%s ORDER BY updated_at DESC LIMIT 10)",
+        "WITH few AS (%s LIMIT 10) SELECT * FROM few"
+      })
   void aRunThatIsCutOffFailsAndKeepsTheWatermarkUntilTheLimitIsRemoved(String around) {
     set("twinbox.produce.lookback", "0s");
     rows(15);
