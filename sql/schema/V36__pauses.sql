@@ -80,7 +80,7 @@ BEGIN
   ELSIF part <> 'consume' AND (own IS NULL OR name <> own) THEN
     RAISE EXCEPTION '% belongs to a topic. Run this in the topic''s folder, without a name', part USING ERRCODE = 'invalid_parameter_value';
   ELSIF part = 'consume' AND NOT coalesce(name, own, '') = ANY (known) THEN
-    RAISE EXCEPTION '%. Run this in the consumer''s folder, or name one of these: %',
+    RAISE EXCEPTION '%. Run this in the consumer''s folder, or add --name with one of these: %',
       coalesce(name || ' is not known as a consumer of this topic', 'No consumer is selected'), coalesce(nullif(array_to_string(known, ', '), ''), 'none')
       USING ERRCODE = 'invalid_parameter_value';
   END IF;
