@@ -56,7 +56,19 @@ class SchemaTest extends TwinboxTest {
             entry("V22__queue_without_foreign_key.sql", 1398394134),
             entry("V23__clock.sql", 1670047986),
             entry("V24__history.sql", 1836438986),
-            entry("V25__checked_events.sql", 1506210403));
+            entry("V25__checked_events.sql", 1506210403),
+            entry("V26__kept_rows.sql", 362164513),
+            entry("V27__renamed_topics.sql", 2119130857),
+            entry("V28__ids.sql", 2118149738),
+            entry("V29__erasure.sql", -188313128),
+            entry("V30__history_calls.sql", 1306279379),
+            entry("V31__truncated_outbox.sql", 2136042460),
+            entry("V32__reconcile_results.sql", -1333183357),
+            entry("V33__open_faults.sql", -1004705754),
+            entry("V34__calls_at_most_once.sql", -408283544),
+            entry("V35__files_of_calls.sql", -176715332),
+            entry("V36__pauses.sql", -1789271868),
+            entry("V37__parts_of_statements.sql", -299235827));
   }
 
   /** As after a move by logical replication. */
