@@ -38,7 +38,7 @@ class DispatchProcessTest extends OutboxTestBase {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     insert(100, null);
     insert(100, "frozen");
-    eventually().until(() -> calls.calls() == 2);
+    awaitTwoClaims(calls);
     frozen.signal("STOP");
     calls.close();
   }
@@ -102,7 +102,7 @@ class DispatchProcessTest extends OutboxTestBase {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     insert(100, null);
     insert(100, "crash");
-    eventually().until(() -> calls.calls() == 2);
+    awaitTwoClaims(calls);
     jdbc.execute("CHECKPOINT");
     long session =
         jdbc.queryForObject(
@@ -137,6 +137,11 @@ class DispatchProcessTest extends OutboxTestBase {
     assertThat(done).isGreaterThanOrEqualTo(inFlight);
     assertPublishedOnce(done);
     assertThat(count("pubsub_outbox_status WHERE state = 'due'")).isEqualTo(5_000 - done);
+  }
+
+  /** There may be more calls: two threads can share the events, and a slow call is repeated. */
+  private static void awaitTwoClaims(LocalPubSubFaults.Hold calls) {
+    eventually().untilAsserted(() -> assertThat(calls.calls()).isGreaterThanOrEqualTo(2));
   }
 
   private List<String> messageIds() {
