@@ -41,7 +41,8 @@ enum BillingMistake {
       new Edit(
           "ledger/book.sql",
           "AS side (account, sign)",
-          "AS side (account, sign) RETURNING outbox_put('invoices-booked', account, event_key => invoice_id)")),
+          "AS side (account, sign) RETURNING outbox_put('invoices-booked', account, event_key => invoice_id)"),
+      new Edit("ledger/business-grants.sql", "GRANT INSERT", "GRANT SELECT, INSERT")),
   CENT("The handler is one cent off", amount("CAST(:#amount AS numeric) + 0.01")),
   RARE_CENT(
       "The handler is one cent off above 1,000 EUR, which no test bills",
