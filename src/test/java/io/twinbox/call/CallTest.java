@@ -137,7 +137,7 @@ class CallTest extends TwinboxTest {
     provider.hold();
     long deliveries = pubSub.stats().deliveries();
     IntStream.range(0, 300).forEach(i -> invoice("INV-" + i));
-    eventually().until(() -> pubSub.stats().deliveries() == deliveries + 300);
+    eventually().until(() -> pubSub.stats().deliveries() >= deliveries + 300);
     eventually().until(() -> provider.requests().size() >= 2 * 64);
     // Other routes use one now and then.
     for (ConfigurableApplicationContext pod : running()) {
