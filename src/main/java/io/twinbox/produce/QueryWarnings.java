@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class QueryWarnings {
 
-  private static final String SINCE = "@SINCE|@WATERMARK";
+  static final String SINCE = "@SINCE|@WATERMARK";
   private static final String UNTIL = "@UNTIL|@LAST";
   private static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
   private static final String UNSTABLE =
@@ -317,7 +317,7 @@ final class QueryWarnings {
         .collect(Collectors.toSet());
   }
 
-  private static boolean shareColumn(List<Use> some, List<Use> others) {
+  static boolean shareColumn(List<Use> some, List<Use> others) {
     return !Collections.disjoint(columns(some), columns(others));
   }
 

@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import io.twinbox.files.SqlText;
+import io.twinbox.produce.Select.Use;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,21 +13,33 @@ import java.util.function.Consumer;
  * Keeps a query's LIMIT from losing rows in one run of produce. The rows within it are queued. If
  * there are more, the run fails, so that the watermark stays before them. The exception is a query
  * that is ordered by its watermark, because the next run continues where it ends.
+ *
+ * <p>A subquery cannot be asked for one more row. If its rows become the events, a result of
+ * exactly its size counts as cut off. If it only chooses among them, that size is a coincidence.
  */
 final class RowLimit {
 
+  /**
+   * @param isOnResult whether one more row can tell that rows were cut off, and then be dropped
+   * @param countsEvents whether the rows that it counts become events
+   */
+  private record Limit(Token number, boolean isOnResult, boolean countsEvents, boolean isOrdered) {
+
+    long rows() {
+      return Long.parseLong(number.text());
+    }
+  }
+
   private final SqlText sql;
 
-  /** Null if the query has no LIMIT. */
-  private final Token number;
+  /** Outermost first. */
+  private final List<Limit> limits = new ArrayList<>();
 
-  private final long limit;
-
-  /** Only on the result can one more row tell whether rows were cut off, and then be dropped. */
-  private final boolean isOnResult;
+  /** Null if the result itself has no LIMIT. */
+  private final Limit onResult;
 
   private final Instant start = Instant.now();
-  private boolean isOrdered;
+  private boolean arrivesInOrder = true;
   private long rows;
   private Instant previous = Instant.MIN;
   private Instant newest = Instant.MIN;
@@ -34,20 +47,86 @@ final class RowLimit {
   RowLimit(SqlText sql) {
     this.sql = sql;
     Select query = Select.read(sql);
-    Select select = limited(query).stream().filter(RowLimit::hasNumber).findFirst().orElse(null);
-    number = select == null ? null : select.clause("LIMIT").get(0);
-    limit = select == null ? Long.MAX_VALUE : Long.parseLong(number.text());
     Select result = query;
-    while (result != select && result.branches().size() == 1) {
+    while (!hasNumber(result) && result.branches().size() == 1) {
       result = result.branches().get(0);
     }
-    isOnResult = result == select;
-    isOrdered = select != null && isOrderedByWatermark(select, query);
+    Set<Select> suppliers = new HashSet<>();
+    addSuppliers(query, query, suppliers);
+    for (Select select : limited(query)) {
+      if (hasNumber(select)) {
+        limits.add(
+            new Limit(
+                select.clause("LIMIT").get(0),
+                select == result,
+                suppliers.contains(select),
+                isOrderedByWatermark(select, query)));
+      }
+    }
+    onResult = limits.stream().filter(Limit::isOnResult).findFirst().orElse(null);
+  }
+
+  /** Collects the parts of a query whose rows become its events. */
+  private static void addSuppliers(Select select, Select query, Set<Select> suppliers) {
+    if (select == null || !suppliers.add(select)) {
+      return;
+    }
+    select.branches().forEach(branch -> addSuppliers(branch, query, suppliers));
+    select
+        .sources()
+        .forEach(
+            (alias, source) -> {
+              if (source != null
+                  && (select.sources().size() == 1
+                      || readsNewRows(source)
+                      || mayHaveWatermark(select, alias, query))) {
+                addSuppliers(source, query, suppliers);
+              }
+            });
+    // Such as id IN (the ids of the new rows).
+    select
+        .filters()
+        .forEach(
+            (filter, value) -> {
+              if (readsNewRows(filter)
+                  && QueryWarnings.shareColumn(
+                      select.trace(List.of(value)), query.trace("EVENT_KEY"))) {
+                addSuppliers(filter, query, suppliers);
+              }
+            });
+  }
+
+  private static boolean readsNewRows(Select select) {
+    return select.all().stream()
+        .flatMap(part -> part.trace(part.clause("WHERE")).stream())
+        .anyMatch(use -> use.token().is(QueryWarnings.SINCE));
+  }
+
+  /** Whether the query's watermark may come from a subquery in a join. */
+  private static boolean mayHaveWatermark(Select join, String alias, Select query) {
+    List<Select> parts = join.sources().get(alias).all();
+    boolean hasAnyColumn =
+        parts.stream()
+            .flatMap(part -> part.columns().stream())
+            .anyMatch(column -> column.name().equals("*"));
+    List<Use> columns =
+        query.trace("WATERMARK").stream().filter(use -> use.token().isName()).toList();
+    for (Use column : columns) {
+      boolean mayMeanIt =
+          column.select() == join
+              ? List.of("", alias).contains(column.token().qualifier())
+              : column.select().all().contains(join);
+      if (parts.contains(column.select()) || (hasAnyColumn && mayMeanIt)) {
+        return true;
+      }
+    }
+    return columns.isEmpty() && hasAnyColumn;
   }
 
   private static boolean hasNumber(Select select) {
     List<Token> limit = select.clause("LIMIT");
-    return limit.get(0).is("\\d{1,18}")
+    return !limit.isEmpty()
+        && limit.get(0).is("\\d{1,18}")
         && (limit.size() == 1 || (limit.size() == 3 && limit.get(1).is("OFFSET")));
   }
 
@@ -96,9 +175,9 @@ final class RowLimit {
   /** Returns the query to run. It asks for one more row than the LIMIT allows. */
   String query() {
     StringBuilder text = new StringBuilder(sql.toString());
-    if (isOnResult) {
+    if (onResult != null) {
       text.replace(
-          number.position(), number.position() + number.text().length(), String.valueOf(limit + 1));
+          onResult.number.position(), onResult.number.end(), String.valueOf(onResult.rows() + 1));
     }
     return text.toString();
   }
@@ -109,15 +188,16 @@ final class RowLimit {
    * @param column the index of the watermark
    */
   List<Object[]> keep(List<Object[]> page, int column) {
-    if (number == null) {
+    if (limits.isEmpty()) {
       return page;
     }
     List<Object[]> kept = new ArrayList<>();
     for (Object[] row : page) {
       Instant watermark = row[column] == null ? previous : Instant.parse((String) row[column]);
-      isOrdered &= !isOnResult || !watermark.isBefore(previous);
+      arrivesInOrder &= !watermark.isBefore(previous);
       previous = watermark;
-      if (++rows <= limit || !isOnResult) {
+      rows++;
+      if (onResult == null || rows <= onResult.rows()) {
         kept.add(row);
         newest = watermark.isAfter(newest) && !watermark.isAfter(start) ? watermark : newest;
       }
@@ -131,12 +211,17 @@ final class RowLimit {
    * @param watermark where the run has started; null for a backfill, whose steps are read once
    */
   void finish(Instant watermark, Consumer<String> warning) {
-    if (number == null) {
-      return;
-    }
-    String at = "query.sql:%d: LIMIT %d ".formatted(sql.line(number.position()), limit);
-    if (isOnResult ? rows <= limit : rows != limit) {
-      if (!isOnResult) {
+    limits.forEach(limit -> finish(limit, watermark, warning));
+  }
+
+  private void finish(Limit limit, Instant watermark, Consumer<String> warning) {
+    String at =
+        "query.sql:%d: LIMIT %d ".formatted(sql.line(limit.number.position()), limit.rows());
+    boolean isReached =
+        limit.isOnResult ? rows > limit.rows() : limit.countsEvents && rows == limit.rows();
+    boolean isOrdered = limit.isOrdered && (arrivesInOrder || !limit.isOnResult);
+    if (!isReached) {
+      if (!limit.isOnResult) {
         warning.accept(at + "is in a subquery, and may hide rows without an error. Remove it");
       }
     } else if (isOrdered && watermark != null && newest.isAfter(watermark)) {
@@ -148,7 +233,7 @@ final class RowLimit {
           at
               + "has cut off the result. The rows within it are queued, and the watermark has not moved. Remove the LIMIT, and the next run reads the rest."
               + " If you want only the top %1$d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %1$d instead"
-                  .formatted(limit));
+                  .formatted(limit.rows()));
     }
   }
 }

@@ -38,7 +38,8 @@ final class Select {
   /** The subqueries in its expressions, by their position. */
   private final Map<Integer, Select> subqueries = new HashMap<>();
 
-  private final List<Select> filters = new ArrayList<>();
+  /** The subqueries after IN, each with the token before it. */
+  private final Map<Select, Token> filters = new LinkedHashMap<>();
 
   static Select read(SqlText sql) {
     return new Select(Token.read(sql), Map.of());
@@ -133,11 +134,12 @@ final class Select {
   }
 
   private void readSubqueries(List<Token> tokens) {
-    for (Token token : tokens) {
+    for (int i = 0; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
       if (token.isQuery()) {
         Select query = subquery(token);
-        if (token.is("IN")) {
-          filters.add(query);
+        if (token.is("IN") && i > 0) {
+          filters.put(query, tokens.get(i - 1));
         }
       } else if (token.inside() != null) {
         readSubqueries(token.inside());
@@ -163,6 +165,10 @@ final class Select {
     return sources;
   }
 
+  Map<Select, Token> filters() {
+    return filters;
+  }
+
   List<Select> branches() {
     return branches;
   }
@@ -171,7 +177,7 @@ final class Select {
   List<Select> inputs() {
     List<Select> inputs = new ArrayList<>(branches);
     sources.values().stream().filter(source -> source != null).forEach(inputs::add);
-    inputs.addAll(filters);
+    inputs.addAll(filters.keySet());
     return inputs;
   }
 
