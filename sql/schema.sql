@@ -59,6 +59,15 @@ CREATE TABLE produce_run (
 );
 CREATE INDEX produce_run_by_start ON produce_run (topic_name, source, started_at);
 
+-- The BigQuery tables that the queries of a topic have named, as dataset.table in lower case. A wildcard table ends with
+-- *.
+CREATE TABLE produce_table (
+  topic_name text COLLATE "C" NOT NULL,
+  source text COLLATE "C" NOT NULL,
+  table_name text COLLATE "C" NOT NULL,
+  CONSTRAINT produce_table_pkey PRIMARY KEY (topic_name, source, table_name)
+);
+
 -- Rows up to the watermark are in the outbox. To read a source again from an earlier time, set it back.
 CREATE TABLE produce_watermark (
   topic_name text COLLATE "C" NOT NULL,
@@ -862,9 +871,18 @@ FROM twinbox_pause AS p;
 --   topics that have read that source.
 --   Defined in V27.
 
+-- produce_record_tables(its_topic text, its_source text, its_tables text[]) RETURNS void
+--   Records the tables of a query when its produce starts.
+--   Defined in V39.
+
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets where the next run of a source starts. Events that are known already are not published again.
 --   Defined in V4.
+
+-- produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(name text, has_known_tables boolean)
+--   Runs before twinbox_use_names. Returns the topics that have used this query or source, unless they are known to read
+--   other tables. If none is left, the topic may use the query.
+--   Defined in V39.
 
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
 --   Defined in V5.

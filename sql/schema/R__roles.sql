@@ -19,7 +19,7 @@ BEGIN
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
-             WHEN p.proname = 'produce_recall_names' THEN 'twinbox_produce'
+             WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
              -- The first version had a role for people who repair.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
@@ -32,6 +32,7 @@ BEGIN
         'produce_set_watermark', 'produce_clear_rejects', 'produce_accept_changed', 'reconcile_expect', 'reconcile_status', 'twinbox_audit_add', 'call_repeat', 'call_answer',
         'call_answer_all', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
+        'produce_similar_topics', 'produce_record_tables',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',

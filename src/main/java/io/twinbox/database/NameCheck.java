@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -27,18 +28,30 @@ class NameCheck {
 
   private record Name(String setting, String usedBy, String value) {}
 
-  NameCheck(JdbcClient jdbc, TwinboxProperties properties, Environment settings) {
+  /** A topic that this one may be under a new name. */
+  private record SimilarTopic(String name, boolean hasKnownTables) {}
+
+  NameCheck(
+      JdbcClient jdbc,
+      TwinboxProperties properties,
+      Environment settings,
+      Optional<TableFinder> finder) {
     String topic = settings.getProperty("topic.name");
+    String source = settings.getProperty("twinbox.source");
+    boolean produces = properties.routes().contains("produce");
+    String query = produces ? query(settings) : "";
+    String[] tables = finder.map(it -> it.tablesIn(query)).orElse(List.of()).toArray(String[]::new);
     List<Name> names = new ArrayList<>();
-    if (properties.routes().contains("produce")) {
-      String source = settings.getProperty("twinbox.source");
-      String query = hash(TopicSettings.folder(settings).resolve(QUERY), settings);
-      jdbc.sql("SELECT produce_recall_names(?, ?, ?)")
-          .params(topic, source, query)
-          .query()
-          .listOfRows();
+    List<SimilarTopic> similar = new ArrayList<>();
+    if (produces) {
+      String hash = hash(query);
+      similar.addAll(
+          jdbc.sql("SELECT * FROM produce_similar_topics(?, ?, ?, ?)")
+              .params(topic, source, hash, tables)
+              .query(SimilarTopic.class)
+              .list());
       names.add(new Name("twinbox.source", topic, source));
-      names.add(new Name(QUERY, query, query.isEmpty() ? "" : topic));
+      names.add(new Name(QUERY, hash, hash.isEmpty() ? "" : topic));
     }
     if (properties.routes().contains("consume")) {
       String consumer = settings.getProperty("twinbox.consumer");
@@ -56,46 +69,66 @@ class NameCheck {
             .param(names.stream().map(Name::usedBy).toArray(String[]::new))
             .param(names.stream().map(Name::value).toArray(String[]::new))
             .query(
-                (row, n) ->
-                    finding(
-                        jdbc,
-                        new Name(row.getString(1), row.getString(2), row.getString(3)),
-                        row.getString(4)))
+                (row, n) -> {
+                  Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
+                  return name.setting.equals(QUERY)
+                      ? newTopic(jdbc, name, similar)
+                      : changed(jdbc, name, row.getString(4));
+                })
             .list();
     if (!findings.isEmpty()) {
       throw new StartupException(findings);
     }
+    if (produces) {
+      jdbc.sql("SELECT produce_record_tables(?, ?, ?)")
+          .params(topic, source, tables)
+          .query()
+          .listOfRows();
+    }
   }
 
-  /**
-   * The values of its settings count, but comments and layout do not. Returns an empty string if
-   * there is no query.
-   */
-  private static String hash(Path query, Environment settings) {
-    if (!Files.exists(query)) {
+  /** Returns the query with the values of its settings, or an empty string if there is none. */
+  private static String query(Environment settings) {
+    Path file = TopicSettings.folder(settings).resolve(QUERY);
+    return Files.exists(file) ? new QueryText(file, settings).toString() : "";
+  }
+
+  /** Comments and layout do not count. Returns an empty string if there is no query. */
+  private static String hash(String query) {
+    if (query.isEmpty()) {
       return "";
     }
-    String text =
-        new SqlText(new QueryText(query, settings).toString(), SqlText.Dialect.BIGQUERY)
-            .uncommented();
+    String text = new SqlText(query, SqlText.Dialect.BIGQUERY).uncommented();
     return Hashing.sha256()
         .hashString(text.replaceAll("[\\s;]", ""), StandardCharsets.UTF_8)
         .toString()
         .substring(0, 16);
   }
 
-  private static Finding finding(JdbcClient jdbc, Name name, String known) {
-    String change =
-        name.setting.equals(QUERY)
-            ? "topic.name is %s, but %s has used this query or twinbox.source so far"
-                .formatted(name.value, known)
-            : "%s is %s, but %s has used %s so far"
-                .formatted(name.setting, name.value, name.usedBy, known);
+  /** Only the operator knows whether it is a rename, and each answer needs other steps. */
+  private static Finding newTopic(JdbcClient jdbc, Name name, List<SimilarTopic> similar) {
+    String[] topics = similar.stream().map(SimilarTopic::name).toArray(String[]::new);
+    String known = String.join(" or ", topics);
+    String wait =
+        similar.stream().anyMatch(SimilarTopic::hasKnownTables)
+            ? ""
+            : " If it shares no table with %s, it also starts by itself once that produce has run with this version."
+                .formatted(known);
+    return new Finding(
+        "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and take effect again"
+            .formatted(name.value, known),
+        """
+        Choose the case that applies (docs/add-a-topic.md#change-a-name):
+        - It is a second topic, with consumers of its own: leave twinbox.produce.from as it is, and run the command below.%s
+        - It was renamed: set the name back. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead.
+        - It was renamed, and must keep the new name: %s. Then run the command below.
+        %s"""
+            .formatted(wait, skipOldRows(jdbc, topics), accept(name)));
+  }
+
+  private static Finding changed(JdbcClient jdbc, Name name, String known) {
     String condition =
         switch (name.setting) {
-          case QUERY ->
-              "To keep the new name, %s. Only a second topic with consumers of its own may skip that"
-                  .formatted(skipOldRows(jdbc, known.split(" or ", -1)));
           case "twinbox.source" ->
               "If the new source has the same rows, " + skipOldRows(jdbc, name.usedBy);
           case "topic.name" ->
@@ -103,18 +136,30 @@ class NameCheck {
           default -> "Keep the new value only if no old event can arrive again";
         };
     return new Finding(
-        change + ". Known events would look new, and take effect again",
-        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then `accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes` allows the new value."
-            .formatted(condition, name.setting, name.usedBy, name.value));
+        "%s is %s, but %s has used %s so far. Known events would look new, and take effect again"
+            .formatted(name.setting, name.value, name.usedBy, known),
+        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then %s allows the new value."
+            .formatted(condition, accept(name)));
+  }
+
+  private static String accept(Name name) {
+    return "`accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes`"
+        .formatted(name.setting, name.usedBy, name.value);
   }
 
   private static String skipOldRows(JdbcClient jdbc, String... topics) {
-    return "first stop the old produce, and set twinbox.produce.from to a time after the last row that it has read"
-        + jdbc.sql(SqlResources.read("sql/produce/first-unread.sql"))
+    List<String> starts =
+        jdbc.sql(SqlResources.read("sql/produce/first-unread.sql"))
             .param("topics", topics)
-            .query(String.class)
-            .optional()
-            .map(time -> ". If it has stopped already, that is twinbox.produce.from=" + time)
-            .orElse("");
+            .query(
+                (row, n) ->
+                    "twinbox.produce.from=%s for %s with the source %s"
+                        .formatted(row.getString(3), row.getString(1), row.getString(2)))
+            .list();
+    return "first stop the old produce after a successful run, and set twinbox.produce.from to a time after the last row that it has read"
+        + (starts.isEmpty()
+            ? ""
+            : ". If it has stopped already, that is " + String.join(", or ", starts))
+        + ". Never backfill from an earlier time, which would send the old rows again";
   }
 }

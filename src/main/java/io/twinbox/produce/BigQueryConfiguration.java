@@ -4,6 +4,7 @@ import com.google.cloud.NoCredentials;
 import com.google.cloud.bigquery.BigQuery;
 import com.google.cloud.bigquery.BigQueryOptions;
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.database.TableFinder;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -20,6 +21,14 @@ public class BigQueryConfiguration {
       @Value("${bigquery.emulator.host}") String emulatorHost,
       Environment settings) {
     return new BigQueryComponent(client(project, emulatorHost), settings);
+  }
+
+  /** Leaves out the project, because a query may or may not name it. */
+  @Bean
+  public TableFinder tableFinder() {
+    return query ->
+        new QueryTables(query)
+            .all().stream().map(name -> name.dataset() + "." + name.table()).toList();
   }
 
   public static BigQuery client(String project, String emulatorHost) {

@@ -6,8 +6,11 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.twinbox.config.TwinboxProperties;
+import io.twinbox.produce.BigQueryConfiguration;
 import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +23,7 @@ class NameCheckTest extends TwinboxTest {
     MockEnvironment settings =
         new MockEnvironment()
             .withProperty("google.cloud.project", PROJECT)
+            .withProperty("twinbox.topic-dir", topicDir.toString())
             .withProperty("topic.name", TOPIC)
             .withProperty("subscription.name", SUBSCRIPTION)
             .withProperty("twinbox.source", "shop")
@@ -29,7 +33,11 @@ class NameCheckTest extends TwinboxTest {
     }
     TwinboxProperties process = mock(TwinboxProperties.class);
     when(process.routes()).thenReturn(List.of("produce", "consume"));
-    new NameCheck(JdbcClient.create(jdbc), process, settings);
+    new NameCheck(
+        JdbcClient.create(jdbc),
+        process,
+        settings,
+        Optional.of(new BigQueryConfiguration().tableFinder()));
   }
 
   @ParameterizedTest
@@ -61,5 +69,76 @@ class NameCheckTest extends TwinboxTest {
     check("topic.name=refunds", "subscription.name=refunds", "twinbox.consumer=refunds");
 
     assertThat(count("twinbox_name WHERE value = 'shop'")).isEqualTo(2);
+  }
+
+  /** Starts a topic with the source shop, and gives it a watermark. */
+  private void produce(String topic, String from) throws IOException {
+    topicFile("query.sql", "SELECT * FROM " + from);
+    check("topic.name=" + topic, "twinbox.consumer=" + topic, "subscription.name=" + topic);
+    jdbc.update(
+        "INSERT INTO produce_watermark (topic_name, source, watermark) VALUES (?, 'shop', '2026-03-01Z') ON CONFLICT DO NOTHING",
+        topic);
+  }
+
+  @Test
+  void topicsThatReadOtherTablesShareASource() throws IOException {
+    produce("orders", "shop.orders");
+    produce("refunds", "shop.refunds AS orders");
+    produce("archive", "shop.orders_2025");
+    produce("outlet", "outlet.orders");
+
+    assertThat(count("produce_watermark")).isEqualTo(4);
+  }
+
+  @Test
+  void aRenamedTopicIsStoppedHoweverItsQueryNamesTheTable() throws IOException {
+    produce("orders", "shop.orders");
+    produce("refunds", "shop.refunds");
+
+    for (String from :
+        List.of(
+            "shop.orders",
+            "shop.orders WHERE country = 'FR'",
+            "shop.customers JOIN shop.orders USING (customer)",
+            "`my-project.shop.orders`",
+            "my-project.`shop`.Orders",
+            "`shop.ord*`")) {
+      assertThatThrownBy(() -> produce("sales", from))
+          .as(from)
+          .hasMessageContaining("but orders has used")
+          .hasMessageNotContaining("refunds")
+          .hasMessageNotContaining("starts by itself");
+    }
+    assertThatThrownBy(() -> produce("sales", "shop.orders_since(@since)"))
+        .hasMessageContaining("but orders or refunds has used");
+  }
+
+  @Test
+  void aSecondTopicWaitsUntilTheTablesOfAnEarlierVersionsTopicAreKnown() throws IOException {
+    produce("orders", "shop.orders");
+    jdbc.execute("TRUNCATE produce_table");
+    assertThatThrownBy(() -> produce("refunds", "shop.refunds"))
+        .hasMessageContaining("starts by itself");
+
+    produce("orders", "shop.orders");
+    produce("refunds", "shop.refunds");
+
+    assertThat(count("produce_watermark")).isEqualTo(2);
+  }
+
+  @Test
+  void theAdviceForARenameHasEachTopicsLastRowAndNotTheEndOfABackfill() throws IOException {
+    produce("orders", "shop.orders");
+    jdbc.execute(
+        """
+        INSERT INTO produce_watermark (topic_name, source, backfill, watermark)
+        VALUES ('orders', 'shop', 'year', '2027-01-01Z'), ('refunds', 'shop', '', '2026-06-01Z');
+        INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, newest, max_bytes_billed)
+        VALUES ('orders', 'shop', 'year', '2026-01-01Z', '2026-01-01Z', '2027-01-01Z', '2026-03-02Z', 1)
+        """);
+
+    assertThatThrownBy(() -> produce("sales", "shop.orders"))
+        .hasMessageContaining("from=2026-03-02T00:00:00.000001Z for orders")
+        .hasMessageContaining("from=2026-06-01T00:00:00.000001Z for refunds");
   }
 }

@@ -59,6 +59,23 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
+  void aSecondTopicWithTheSameSourceSendsAllItsRows() throws IOException {
+    bigQuery.createTable("shop", "refunds", ProduceFixture.SCHEMA);
+    bigQuery.append(
+        "shop",
+        "refunds",
+        List.of(
+            "{\"event_key\": \"1\", \"payload\": \"1\", \"updated_at\": \"2026-02-01T10:00:00Z\"}"));
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+
+    topicFile("query.sql", ProduceFixture.QUERY.formatted("refunds"));
+    produce("topic.name=refunds");
+
+    assertThat(count("pubsub_outbox WHERE topic_name = 'refunds'")).isOne();
+  }
+
+  @Test
   void aQueryIsKnownByTheTablesThatItsSettingsName() throws IOException {
     bigQuery.createTable("outlet", "orders", ProduceFixture.SCHEMA);
     addRows(0, 5, "2026-03-01T10:00:00Z");
