@@ -16,8 +16,14 @@ public final class CallOutcome {
   /** What the handler gets. Null if there is none, or the route has made no request. */
   public String response;
 
-  /** Whether this attempt has certainly had no effect at the service. */
+  /**
+   * Whether this attempt has certainly had no effect at the service. Its response is then not
+   * stored, so that the next attempt runs the call again.
+   */
   public boolean notCarriedOut;
+
+  /** Runs in the transaction that stores the message, if the attempt fails after its call. */
+  public Runnable releaseRows = () -> {};
 
   /**
    * Takes over a call that was made before {@code call.camel.yaml} was removed.

@@ -154,11 +154,14 @@ public class IdempotentCaller {
     Instant began = pace.began();
     try {
       outcome.response = route.run(request, call);
+      outcome.notCarriedOut = !call.hasSent();
+      if (outcome.notCarriedOut) {
+        outcome.releaseRows = call::releaseRows;
+      }
       if (call.hasRequested()) {
         pace.succeeded();
         start.stop(answered);
       } else {
-        outcome.notCarriedOut = true;
         pace.passTurn(event.stored());
       }
     } catch (CallException e) {

@@ -118,6 +118,7 @@ public class DeadLetters implements Processor {
 
   /** Returns the keys of the messages that were not stored before. */
   private List<String> send(List<Map<String, Object>> letters, List<Delivery> messages) {
+    messages.forEach(delivery -> delivery.call.releaseRows.run());
     List<String> added = new ArrayList<>();
     for (Map<String, Object> letter : letters) {
       Object row = routes.requestBody("direct:dead-letter", letter);
@@ -145,7 +146,7 @@ public class DeadLetters implements Processor {
     letter.put("key", delivery.key);
     letter.put("callBegan", delivery.call.began);
     letter.put("notCarriedOut", delivery.call.notCarriedOut);
-    letter.put("response", delivery.call.response);
+    letter.put("response", delivery.call.notCarriedOut ? null : delivery.call.response);
     letter.put("reason", reason(step, cause));
     letter.put("attempts", retry == Retry.COUNTED || retry == Retry.NEVER ? 1 : 0);
     letter.put("dead", retry == Retry.NEVER);

@@ -48,6 +48,7 @@ public final class RequestSequence {
   private boolean effective;
   private boolean hasSucceeded;
   private boolean hasRequested;
+  private boolean hasSent;
   private boolean hasSetBody;
 
   /** A failure that ends the call, even if the route catches it. */
@@ -137,6 +138,16 @@ public final class RequestSequence {
 
   public boolean hasRequested() {
     return hasRequested;
+  }
+
+  /** Whether the service may have got a request other than a GET or a HEAD. */
+  public boolean hasSent() {
+    return hasSent;
+  }
+
+  /** Lets the next attempt read again the rows that no request depends on. */
+  public void releaseRows() {
+    lookups.release();
   }
 
   /** Whether the service has carried out a request that may change something. */
@@ -259,6 +270,7 @@ public final class RequestSequence {
         exchange.setException(failure);
       }
       Exception rejected = exchange.getException();
+      hasSent |= observed.mayChangeSomething();
       if (observed.mayChangeSomething()
           && failedLookup == null
           && (rejected == null || !HttpFailure.isWithoutEffect(rejected))) {

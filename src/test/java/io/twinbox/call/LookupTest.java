@@ -1,5 +1,7 @@
 package io.twinbox.call;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.provider.LocalProvider;
@@ -30,6 +32,7 @@ class LookupTest extends TwinboxTest {
     jdbc.execute(
         """
         CREATE TABLE debt (customer text, card text, total numeric);
+        ALTER TABLE effect ADD CHECK (what <> 'no card');
         CREATE FUNCTION write_if(wanted boolean) RETURNS boolean LANGUAGE plpgsql
         AS 'BEGIN IF wanted THEN DELETE FROM debt; END IF; RETURN true; END'
         """);
@@ -48,13 +51,22 @@ class LookupTest extends TwinboxTest {
                     - exception: [java.lang.Exception]
                       steps: [removeHeader: unused]
               - filter:
+                  simple: ${header.asks} == 'true'
+                  steps:
+                    - setHeader: {name: CamelHttpMethod, constant: GET}
+                    - to: %1$s/customers
+              - filter:
+                  simple: ${header.asks} != null && ${variable.debt} == null
+                  steps:
+                    - setBody: {constant: no card}
+              - filter:
                   simple: ${variable.debt} != null
                   steps:
                     - setHeader:
                         name: Idempotency-Key
                         simple: ${header.Idempotency-Key}/${variable.debt[card]}
                     - setBody: {variable: debt}
-                    - to: %s/charges
+                    - to: %1$s/charges
         """
             .formatted(provider.url()));
     topicFile(
@@ -138,6 +150,25 @@ class LookupTest extends TwinboxTest {
 
     awaitEffect("{\"id\": \"charge-1\"}");
     assertThat(provider.requests()).extracting(Request::key).containsExactly("E1/visa", "E1/amex");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0, not carried out", "true, 0, not carried out", "false, 1, unknown"})
+  void aCallThatFoundNoCardRunsAgainInAReplay(String asks, int openCalls, String state) {
+    jdbc.execute("TRUNCATE debt");
+    jdbc.update(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls) VALUES ('ledger', 'E1', ?)",
+        openCalls);
+    provider.answerWith(request -> new Answer(200, request.path()));
+    publish("{}", Map.of("outbox_id", "E1", "customer", "C1", "asks", asks));
+    eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%effect_what_check%'") == 1);
+    assertThat(jdbc.queryForObject("SELECT call_state FROM inbox_message", String.class))
+        .isEqualTo(state);
+
+    jdbc.execute(
+        "INSERT INTO debt VALUES ('C1', 'visa', 5); SELECT inbox_replay(array_agg(id), 'new card') FROM inbox_dead");
+
+    awaitEffect("/charges");
   }
 
   @Test
