@@ -4,7 +4,6 @@ SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAS
        route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
        -- This statement does not see what the function writes.
        :repeatSeconds = 0 OR at_most_once AS at_most_once,
-       CASE WHEN forgotten THEN (
-         SELECT reason FROM transactional_inbox_dead_letter WHERE consumer = :consumer AND dead_letter_key = 'key:' || :key) END AS last_error
+       final_error
 FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))
 LEFT JOIN transactional_inbox_call ON consumer = :consumer AND idempotency_key = :key

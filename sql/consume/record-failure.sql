@@ -9,6 +9,7 @@ SET attempts = CASE
     failures = least(failures + 1, :#maxFailures),
     reason = left(:#reason, 4000),
     last_dead_at = now(),
+    waited_at = CASE WHEN :#waitsForLock THEN now() END,
     due_at = CASE
                WHEN :#dead OR :#attempts > 0 AND greatest(attempts, 1) >= CAST(:#${properties:twinbox.consume.max-attempts} AS int)
                  THEN 'infinity'

@@ -11,7 +11,7 @@ followed AS (
            WHEN m.replay THEN 'pending'
            WHEN m.state = 'held back' THEN m.state
            -- Messages that are replayed together often wait for each other's rows.
-           WHEN m.state = 'retrying' AND m.last_error LIKE '%Waiting for a lock that another transaction holds' THEN 'pending'
+           WHEN m.state = 'retrying' AND (SELECT waited_at = last_dead_at FROM transactional_inbox_dead_letter WHERE id = m.id) THEN 'pending'
            WHEN m.state = 'dead' OR m.last_failed_at > r.at THEN 'failed again'
            ELSE 'pending'
          END AS outcome,

@@ -56,7 +56,7 @@ BEGIN
     FROM pg_proc
     WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
-                      'pubsub_outbox_keep_queued', 'twinbox_pause_name')
+                      'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error')
   LOOP
     EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;

@@ -139,11 +139,10 @@ public class IdempotentCaller {
       return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
     }
     // After a replay, the operator still needs the first error, and its group.
-    boolean replayed = known.lastError() != null && known.lastError().endsWith(NOT_REPEATED);
     return new RetryException(
         Retry.NEVER,
-        replayed
-            ? known.lastError()
+        known.finalError() != null
+            ? known.finalError()
             : "No result is recorded, as after a crash, a restore or outbox-republish. "
                 + NOT_REPEATED);
   }

@@ -45,7 +45,7 @@ class OpenCalls {
    * @param began identifies this attempt
    * @param waived whether the event is history, for which no call is made
    * @param atMostOnce whether this process, or the one that made that attempt, repeats no call
-   * @param lastError that of the stored message if the key is forgotten, or null
+   * @param finalError the error that has left the call to an operator, or null
    * @param keptRows the lookups of earlier attempts as JSON, or null
    */
   record Known(
@@ -58,7 +58,7 @@ class OpenCalls {
       Timestamp began,
       boolean waived,
       boolean atMostOnce,
-      String lastError,
+      String finalError,
       String keptRows) {}
 
   /** Records that a message's call begins. Returns null if the message has nothing to call. */
@@ -84,7 +84,7 @@ class OpenCalls {
                     row.getTimestamp("began"),
                     row.getBoolean("waived"),
                     row.getBoolean("at_most_once"),
-                    row.getString("last_error"),
+                    row.getString("final_error"),
                     row.getString("kept_rows")))
         .optional()
         .orElse(null);

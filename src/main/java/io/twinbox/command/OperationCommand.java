@@ -155,8 +155,7 @@ final class OperationCommand implements Callable<Integer> {
     if (pause != null) {
       return pause.report() ? 0 : NOT_FINAL;
     }
-    if (has(outcome, "failed again")
-        || result.notes().stream().anyMatch(note -> note.startsWith("Skipped"))) {
+    if (has(outcome, "failed again") || result.skipped()) {
       return 1;
     }
     if (has(outcome, "pending")) {

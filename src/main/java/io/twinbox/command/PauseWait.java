@@ -17,6 +17,7 @@ final class PauseWait {
 
   private final PrintWriter err;
   private String told = "";
+  private boolean wasSilent;
 
   PauseWait(Result result, PrintWriter err) {
     this.pause = result.rows().get(0);
@@ -30,6 +31,7 @@ final class PauseWait {
     Instant end = Instant.now().plusSeconds(seconds);
     // The first row is from before the commit, so it may lack a process that has just started.
     for (read(pauses); pause.get(RUNNING) != null && Instant.now().isBefore(end); read(pauses)) {
+      wasSilent = pause.get("not_responding") instanceof Long processes && processes > 0;
       if (!told.equals(pause.get(RUNNING))) {
         told = (String) pause.get(RUNNING);
         err.printf("Waiting for %s ...%n", told);
@@ -51,7 +53,7 @@ final class PauseWait {
   boolean report() {
     if (pause.get(RUNNING) != null) {
       err.printf("The pause holds, but this is still running: %s.%n", pause.get(RUNNING));
-    } else if (told.contains("does not respond")) {
+    } else if (wasSilent) {
       err.printf(
           "Nothing is known to run. A process that is silent for a minute counts as ended: %s.%n",
           told);

@@ -82,7 +82,7 @@ public class DeadLetters implements Processor {
   void store(Delivery delivery, String step, Throwable failure) throws Exception {
     // A handler's bean may have interrupted the thread.
     Thread.interrupted();
-    store(List.of(describe(delivery, step, classify(delivery, failure))), List.of(delivery));
+    store(List.of(describe(delivery, step, failure)), List.of(delivery));
     delivery.postpone();
   }
 
@@ -91,7 +91,7 @@ public class DeadLetters implements Processor {
     List<Map<String, Object>> letters = new ArrayList<>();
     for (Delivery delivery : messages) {
       traces.ifPresent(spans -> spans.heldBack(delivery));
-      letters.add(describe(delivery, null, classify(delivery, delivery.notInTurn())));
+      letters.add(describe(delivery, null, delivery.notInTurn()));
     }
     store(letters, messages);
   }
@@ -137,8 +137,9 @@ public class DeadLetters implements Processor {
    * Returns the parameters of the route dead-letter: the message as it was received, and why it has
    * not taken effect.
    */
-  private Map<String, Object> describe(Delivery delivery, String step, RetryException cause)
+  private Map<String, Object> describe(Delivery delivery, String step, Throwable failure)
       throws JsonProcessingException {
+    RetryException cause = classify(delivery, failure);
     Retry retry = cause.retry();
     Map<String, Object> letter = new HashMap<>();
     letter.put("id", delivery.isStored() ? delivery.row.id() : null);
@@ -150,6 +151,7 @@ public class DeadLetters implements Processor {
     letter.put("reason", reason(step, cause));
     letter.put("attempts", retry == Retry.COUNTED || retry == Retry.NEVER ? 1 : 0);
     letter.put("dead", retry == Retry.NEVER);
+    letter.put("waitsForLock", waitsForLock(failure));
     letter.put("maxFailures", retry.maxFailures);
     letter.put("minPause", cause.minPause().toMillis());
     if (!delivery.isStored()) {
@@ -174,7 +176,7 @@ public class DeadLetters implements Processor {
         SqlState.isTransient(failure)
             // The handler's route is stopped or being reloaded.
             || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance);
-    if (blameless && (lockWaits.cancelled(failure) || SqlState.isLockTimeout(failure))) {
+    if (waitsForLock(failure)) {
       return new RetryException(Retry.SOON, "Waiting for a lock that another transaction holds");
     }
     if (blameless && SqlState.isSerializationFailure(failure)) {
@@ -183,6 +185,11 @@ public class DeadLetters implements Processor {
       return new RetryException(Retry.AT_ONCE, Causes.describe(failure));
     }
     return new RetryException(blameless ? Retry.BACKOFF : Retry.COUNTED, Causes.describe(failure));
+  }
+
+  private boolean waitsForLock(Throwable failure) {
+    return SqlState.isTransient(failure)
+        && (lockWaits.cancelled(failure) || SqlState.isLockTimeout(failure));
   }
 
   /** Returns where and why a message failed, as text that PostgreSQL can store. */

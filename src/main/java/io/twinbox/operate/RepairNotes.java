@@ -8,22 +8,22 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /** Explains what a repair has skipped, and why. Runs in the repair's transaction. */
-final class RepairNotes {
-
-  private RepairNotes() {}
+record RepairNotes(List<String> lines, boolean skipped) {
 
   /**
    * @param asked the ids that the operator gave, as a PostgreSQL array, or null
    */
-  static List<String> read(
+  static RepairNotes read(
       NamedParameterJdbcTemplate jdbc,
       MapSqlParameterSource settings,
       String repair,
       String asked) {
     List<String> notes = new ArrayList<>();
+    boolean skipped = false;
     if (asked != null) {
       String part = repair.startsWith("outbox") ? "outbox" : "inbox";
       notes.addAll(skipped(jdbc, settings.addValue("asked", asked), part));
+      skipped = !notes.isEmpty();
     } else if (!jdbc.queryForObject(
         "SELECT EXISTS (SELECT FROM twinbox_audit WHERE at = now() AND ids <> '{}')",
         settings,
@@ -32,7 +32,7 @@ final class RepairNotes {
     }
     notes.addAll(
         jdbc.queryForList(SqlResources.read("sql/call/discarded.sql"), Map.of(), String.class));
-    return notes;
+    return new RepairNotes(notes, skipped);
   }
 
   private static String nothingMatches(String repair, Object topic, Object consumer) {

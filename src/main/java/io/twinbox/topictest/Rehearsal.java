@@ -28,7 +28,6 @@ public final class Rehearsal {
 
   private static final int MAX_DEAD_LETTERS = 1_000;
   private static final int EXAMPLES = 3;
-  private static final String PASSES = "is no longer rejected: ";
 
   /** What a rehearsal has found out about the edited handler. */
   public enum Verdict {
@@ -52,6 +51,13 @@ public final class Rehearsal {
    */
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
+
+  /**
+   * @param isFixed whether only today's handler rejects the event
+   */
+  private record Differences(List<String> lines, boolean isFixed) {
+    static final Differences NONE = new Differences(List.of(), false);
+  }
 
   private Rehearsal(HandlerRunner today, HandlerRunner edited) {
     this.today = today;
@@ -80,13 +86,12 @@ public final class Rehearsal {
       int different = 0;
       int fixed = 0;
       for (Map<String, Object> event : events) {
-        List<String> differences = rehearsal.compare(event);
+        Differences differences = rehearsal.compare(event);
         // Every row of an event that used to be rejected is new, so a few examples are enough.
-        boolean isFixed = !differences.isEmpty() && differences.get(0).startsWith(PASSES);
-        if (!isFixed || ++fixed <= EXAMPLES) {
-          differences.forEach(line -> out.accept(event.get("id") + ": " + line));
+        if (!differences.isFixed || ++fixed <= EXAMPLES) {
+          differences.lines.forEach(line -> out.accept(event.get("id") + ": " + line));
         }
-        different += differences.isEmpty() ? 0 : 1;
+        different += differences.lines.isEmpty() ? 0 : 1;
       }
       if (fixed > EXAMPLES) {
         out.accept("%d more events are no longer rejected".formatted(fixed - EXAMPLES));
@@ -152,7 +157,7 @@ public final class Rehearsal {
             out.accept("%s: %d, such as %s".formatted(reason, examples.size(), examples.get(0))));
   }
 
-  private List<String> compare(Map<String, Object> event) {
+  private Differences compare(Map<String, Object> event) {
     if (edited.makesCalls() && event.get("response") == null) {
       return skip("Skipped, because the response to their call is not stored", event, "");
     }
@@ -165,7 +170,7 @@ public final class Rehearsal {
       return skip("Skipped, because others use their rows", event, ": " + e.getMessage());
     }
     if (before.equals(after) && after.rejection == null) {
-      return List.of();
+      return Differences.NONE;
     }
     if (before.rejection != null && after.rejection != null) {
       return skip("Rejected by both handlers", event, ": " + after.rejection);
@@ -176,8 +181,10 @@ public final class Rehearsal {
           "has the key %s instead of %s, so it could take effect again"
               .formatted(after.key, before.key));
     }
+    // A changed key must not be left out as one more example.
+    boolean isFixed = before.rejection != null && differences.isEmpty();
     if (before.rejection != null) {
-      differences.add(PASSES + before.rejection);
+      differences.add("is no longer rejected: " + before.rejection);
     }
     if (after.rejection != null) {
       differences.add("is rejected: " + after.rejection);
@@ -191,12 +198,12 @@ public final class Rehearsal {
           Rows.compare(
               rows, found, (row, text) -> (table + text).replace("is unexpected", "is new")));
     }
-    return differences;
+    return new Differences(differences, isFixed);
   }
 
-  private List<String> skip(String reason, Map<String, Object> event, String detail) {
+  private Differences skip(String reason, Map<String, Object> event, String detail) {
     note(skipped, reason, event, detail);
-    return List.of();
+    return Differences.NONE;
   }
 
   private static void note(

@@ -96,6 +96,8 @@ class OpenCallsTest extends TwinboxTest {
         .param("key", key)
         .param("response", null, Types.VARCHAR)
         .param("notCarriedOut", notCarriedOut)
+        .param("dead", true)
+        .param("reason", "It has failed")
         .param("callBegan", attempt.began())
         .update();
     jdbc.update("UPDATE transactional_inbox_dead_letter SET last_dead_at = now()");
@@ -103,6 +105,30 @@ class OpenCallsTest extends TwinboxTest {
 
   private String callState() {
     return jdbc.queryForObject("SELECT call_state FROM inbox_message", String.class);
+  }
+
+  /** Stores an error as a pod of 0.6.0 does, which sets none of the newer columns. */
+  private void failInOldPod(String error) {
+    JdbcClient.create(as("consume"))
+        .sql("UPDATE transactional_inbox_dead_letter SET reason = ?, last_dead_at = now()")
+        .param(error)
+        .update();
+  }
+
+  @Test
+  void aReplayKeepsTheErrorThatHasLeftACallToAnOperatorUntilItIsMadeAgain() {
+    repeatCall(Duration.ZERO);
+    store("mail", 1, 1, "infinity");
+    end("mail", begin("mail"), false);
+    assertThat(begin("mail")).returns("It has failed", Known::finalError);
+
+    operate("call-never-made", Map.of("ids", "mail", "reason", "INC-1"));
+    assertThat(begin("mail")).returns(null, Known::finalError);
+
+    String old =
+        "The service answered 502. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made";
+    failInOldPod(old);
+    assertThat(begin("mail")).returns(old, Known::finalError);
   }
 
   @ParameterizedTest

@@ -147,6 +147,7 @@ class OnCallTest extends CommandTestBase {
     // Nothing knows the stored message any more.
     assertThat(rows("audit --ids=E-1", "repair", "name")).containsExactly("1 ledger");
 
+    // As a pod of 0.6.0 does.
     jdbc.execute(
         """
         UPDATE transactional_inbox_dead_letter
@@ -154,6 +155,8 @@ class OnCallTest extends CommandTestBase {
         WHERE id = 3
         """);
     assertThat(rows("outcome --repair=2", "outcome")).containsExactly("applied", "pending");
+    jdbc.execute("UPDATE transactional_inbox_dead_letter SET reason = 'bad', last_dead_at = now()");
+    assertThat(rows("outcome --repair=2", "outcome")).containsExactly("applied", "failed again");
   }
 
   @Test

@@ -68,7 +68,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessThatCannotReadThePauseBeginsNothingAndCountsAsEndedAfterAMinute() {
+  void aProcessThatCannotReadThePauseBeginsNothingAndCountsAsEndedAfterAMinute() throws IOException {
     Pause process = process();
     clock.addAndGet(Duration.ofSeconds(15).toNanos());
     assertThat(process.tryBegin()).isFalse();
@@ -76,6 +76,7 @@ class PauseTest extends CommandTestBase {
     jdbc.execute("UPDATE twinbox_process SET seen_at = now() - interval '20 seconds'");
     assertThat(pauseWithoutWaiting()).isEqualTo(4);
     assertThat(err.toString()).contains("(does not respond)");
+    assertThat(rows("pauses", "not_responding")).containsExactly("1");
     jdbc.execute("UPDATE twinbox_process SET seen_at = now() - interval '61 seconds'");
     assertThat(pauseWithoutWaiting()).isZero();
     assertThat(err.toString()).contains("No process of it uses this database");

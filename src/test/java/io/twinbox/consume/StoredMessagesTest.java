@@ -150,6 +150,7 @@ class StoredMessagesTest extends TwinboxTest {
             .replace(":#minPause", "0")
             .replace(":#dead", "false")
             .replace(":#keyAssigned", "false")
+            .replace(":#waitsForLock", "false")
             .replace(":#attempts", "0")
             .replace(":#reason", "'The connection was lost'");
     for (int attempt = 0; attempt < 3; attempt++) {
