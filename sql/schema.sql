@@ -219,6 +219,12 @@ CREATE TABLE transactional_inbox_call (
   -- A hash of the templates, further routes and jars of the first attempt whose outcome is unknown. NULL if it had none, or
   -- was made by 0.5.0.
   files_version text,
+  -- The error that has left a call at most once to an operator. A replay keeps it.
+  final_error text,
+  -- A request has succeeded, and the call went on or failed. Starting over would repeat that request.
+  partly_done boolean NOT NULL DEFAULT false,
+  -- The group of failures in which an operator has first answered it. call-answer still takes that id.
+  answered_group text,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();
@@ -271,6 +277,8 @@ CREATE TABLE transactional_inbox_dead_letter (
   -- twinbox_error_kind(reason), which is too slow to compute for each look. NULL in older rows: a generated column would
   -- rewrite the table.
   error_kind bigint,
+  -- Equals last_dead_at if the last attempt has only waited for a lock.
+  waited_at timestamptz,
   CONSTRAINT transactional_inbox_dead_letter_pkey PRIMARY KEY (id),
   CONSTRAINT transactional_inbox_dead_letter_once UNIQUE (consumer, dead_letter_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
@@ -284,6 +292,7 @@ END)) WHERE discarded_at IS NULL;
 CREATE INDEX transactional_inbox_dead_letter_order ON transactional_inbox_dead_letter (consumer, ordering_key, id) WHERE ordering_key IS NOT NULL AND discarded_at IS NULL;
 CREATE INDEX transactional_inbox_dead_letter_replay ON transactional_inbox_dead_letter (consumer, id) WHERE replay;
 CREATE TRIGGER transactional_inbox_dead_letter_note_failure BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_note_failure();
+CREATE TRIGGER transactional_inbox_dead_letter_read_old_error BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_read_old_error();
 
 -- How often the handler has failed for a message so far, over all pods.
 CREATE TABLE transactional_inbox_failure (
@@ -543,13 +552,17 @@ LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
 -- Events and messages that are failing or dead. name is their topic or consumer. Those of a group have the same kind of
 -- error, and the same repairs.
 CREATE VIEW twinbox_failure AS
-SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL), error_kind) & 281474976710655) AS group_id,
-       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at
+SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
+       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
 FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END AS state, m.call_state,
              CAST(id AS text) AS id, id AS place, l.idempotency_key AS key, l.ordering_key, l.attempts, l.reason AS error,
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
-             CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at
+             CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
+             -- NULL instead of false, so that other groups keep their ids.
+             CASE WHEN m.call_state = 'unknown' THEN (
+               SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
+             END AS partly_done
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
       -- The states dead and retrying, written so that PostgreSQL can estimate them.
@@ -561,7 +574,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
-             o.created_at, NULL, nullif(q.due_at, 'infinity')
+             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL
       FROM pubsub_outbox_queue AS q
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;
@@ -578,7 +591,10 @@ SELECT part, name, paused_at, who, reason,
               UNION ALL
               SELECT 'a process of 0.5.0 or earlier, which cannot be paused'
               FROM transactional_inbox_consumer
-              WHERE p.part = 'consume' AND consumer = p.name AND old_seen_at > now() - interval '1 minute') AS running (process)) AS still_running
+              WHERE p.part = 'consume' AND consumer = p.name AND old_seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
+       (SELECT count(*) FROM twinbox_process AS r
+        WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
+          AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding
 FROM twinbox_pause AS p;
 
 -- FUNCTIONS
@@ -588,9 +604,9 @@ FROM twinbox_pause AS p;
 --   Defined in V7, V9.
 
 -- call_answer_all(ids bigint[], answer text, reason text) RETURNS bigint
---   Applies stored messages with one response for all. Only for calls at most once whose outcome is unknown: a payment needs
---   its own response.
---   Defined in V34.
+--   Applies stored messages with one response for all, which replaces a stored one. Only for calls at most once: a payment
+--   needs its own response.
+--   Defined in V34, V38.
 
 -- call_begin(its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval) RETURNS TABLE(call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
 --   Records that an attempt to make a message's call begins, and returns what is known of earlier ones. No row if there is
@@ -619,8 +635,12 @@ FROM twinbox_pause AS p;
 
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
 --   Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
---   whose outcome is unknown.
---   Defined in V7, V9.
+--   whose outcome is unknown. Skips calls of which a request has succeeded.
+--   Defined in V7, V9, V38.
+
+-- call_start_over(ids bigint[], reason text) RETURNS bigint
+--   As call_repeat with never_made, but also repeats the requests that have succeeded.
+--   Defined in V38.
 
 -- inbox_analyze() RETURNS void
 --   Analyzes the tables of stored messages and calls if they have doubled in size. Autovacuum would take up to a minute.
@@ -701,6 +721,10 @@ FROM twinbox_pause AS p;
 
 -- inbox_note_old_process() RETURNS trigger
 --   Defined in V36.
+
+-- inbox_read_old_error() RETURNS trigger
+--   Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
+--   Defined in V38.
 
 -- inbox_remove_content(ids bigint[]) RETURNS bigint
 --   A step of twinbox_erase and inbox_erase_discarded.
@@ -968,6 +992,10 @@ FROM twinbox_pause AS p;
 --   ids, numbers and times.
 --   Defined in V20.
 
+-- twinbox_has_run(side text, its_name text) RETURNS boolean
+--   Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
+--   Defined in V38.
+
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
 --   Returns the consumer's pause, and makes twinbox_resume wait until this transaction has ended.
 --   Defined in V36.
@@ -987,7 +1015,7 @@ FROM twinbox_pause AS p;
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
 --   How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has
 --   them.
---   Defined in V20.
+--   Defined in V20, V38.
 
 -- twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   A step of twinbox_readings.
@@ -1003,9 +1031,15 @@ FROM twinbox_pause AS p;
 --   also finds the events of message keys, by a scan of the topic.
 --   Defined in V28.
 
+-- twinbox_refuse(message text) RETURNS bigint
+--   Fails with this message, which plain SQL cannot do.
+--   Defined in V38.
+
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
 --   The operations that are safe for a failure, the usual one first, and how to choose.
---   Defined in V20, V26.
+-- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
+--   The operations that are safe for a failure, given what transactional_inbox_call says about its call.
+--   Defined in V20, V26, V38.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   As twinbox_readings, but fails if an id is ambiguous.

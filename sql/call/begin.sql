@@ -4,6 +4,6 @@ SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAS
        route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
        -- This statement does not see what the function writes.
        :repeatSeconds = 0 OR at_most_once AS at_most_once,
-       final_error
+       final_error, partly_done
 FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))
 LEFT JOIN transactional_inbox_call ON consumer = :consumer AND idempotency_key = :key

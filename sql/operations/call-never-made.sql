@@ -1,4 +1,4 @@
--- Makes calls again that may have taken effect, with a new idempotency key. Ask the service first: if it has carried out any request of a call, or still does, it will do that twice.
+-- Makes calls again that may have taken effect, with a new idempotency key. Ask the service first: if it has carried out any request of a call, or still does, it will do that twice. Skips calls of which a request is known to have succeeded.
 -- @ids     Event ids, message keys, ids of stored messages or groups of failures, separated by commas
 -- @reason  How you know that the calls never took effect; kept in the audit trail
 WITH given AS (

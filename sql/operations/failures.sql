@@ -20,21 +20,17 @@ line AS (
 grouped AS (
   SELECT group_id, part, name, state, call_state, key IS NOT NULL AS has_key, count(*) AS count, coalesce(sum(waiting), 0) AS holds_back,
          min(first_at) AS first_at, max(last_at) AS last_at, min(error) AS error, bool_and(c.at_most_once IS TRUE) AS at_most_once,
-         count(*) OVER () AS rows_without_limit
-  FROM twinbox_failure
+         bool_or(f.partly_done) AS partly_done, count(*) OVER () AS rows_without_limit
+  FROM twinbox_failure AS f
   LEFT JOIN line USING (part, place)
-  LEFT JOIN transactional_inbox_call AS c ON call_state = 'unknown' AND c.consumer = name AND c.idempotency_key = key
+  LEFT JOIN transactional_inbox_call AS c ON call_state IN ('unknown', 'carried out') AND c.consumer = name AND c.idempotency_key = key
   WHERE CASE part WHEN 'outbox' THEN :topic IN (name, '') ELSE name = ANY (ARRAY(TABLE consumer)) END
   GROUP BY 1, 2, 3, 4, 5, 6
   ORDER BY count DESC, first_at, group_id
   LIMIT :limit
 )
-SELECT group_id AS "group", name, state, count, holds_back, first_at, last_at, call_state, part, error,
-       CASE WHEN at_most_once
-         THEN 'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Otherwise call again.'
-         ELSE advice END AS advice,
-       CASE WHEN at_most_once THEN 'call-answer, call-never-made' ELSE repairs END AS repairs,
+SELECT group_id AS "group", name, state, count, holds_back, first_at, last_at, call_state, part, error, advice, repairs,
        nullif(at_most_once, false) AS at_most_once, rows_without_limit
 FROM grouped
-CROSS JOIN twinbox_repairs(part, state, call_state, has_key)
+CROSS JOIN twinbox_repairs(part, state, call_state, has_key, at_most_once, partly_done)
 ORDER BY count DESC, first_at, group_id

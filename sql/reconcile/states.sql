@@ -19,7 +19,7 @@ FROM (VALUES
   (13, 'lost', 'fault', 'Published more than 15 minutes ago, but not applied. Look at the subscription''s backlog first. After a restore, follow docs/restore.md instead.'),
   (14, 'lost and deleted', 'fault', 'Published, but not applied, and their payloads have been deleted. Only a backup of the outbox has them.'),
   (15, 'dead letter', 'fault', 'Their handler has failed too many times.'),
-  (16, 'unknown outcome', 'fault', 'Their call may have taken effect. Look at the service, then run call-answer or call-never-made.'),
+  (16, 'unknown outcome', 'fault', 'Their call may have taken effect. Look at the service, then run failures, which says how to settle them.'),
   (17, 'not in the outbox', 'fault', 'The consumer has them, but the outbox does not, as after a restore. Emitted again without their old event_key, they would take effect twice.'),
   (18, 'held back by a dead event', 'fault', 'They wait in the outbox until these earlier events of their ordering keys are replayed or discarded:'),
   (19, 'held back by a dead letter', 'fault', 'They wait until these earlier events of their ordering keys are replayed or discarded:')

@@ -30,7 +30,7 @@ BEGIN
         'outbox_put', 'pubsub_outbox_enqueue', 'inbox_key_is_free', 'inbox_wake_next', 'inbox_analyze',
         'outbox_replay', 'outbox_discard', 'outbox_republish', 'inbox_replay', 'inbox_discard', 'inbox_assign_key',
         'produce_set_watermark', 'produce_clear_rejects', 'produce_accept_changed', 'reconcile_expect', 'reconcile_status', 'twinbox_audit_add', 'call_repeat', 'call_answer',
-        'call_answer_all', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
+        'call_answer_all', 'call_start_over', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'produce_similar_topics', 'produce_record_tables',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',

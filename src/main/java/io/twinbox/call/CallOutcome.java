@@ -22,6 +22,9 @@ public final class CallOutcome {
    */
   public boolean notCarriedOut;
 
+  /** Whether the call has failed after one of its requests had succeeded. */
+  public boolean partlyDone;
+
   /** Runs in the transaction that stores the message, if the attempt fails after its call. */
   public Runnable releaseRows = () -> {};
 

@@ -36,9 +36,11 @@ public class IdempotentCaller {
   /** The variable that holds the response in {@code handle.camel.yaml}. */
   public static final String RESPONSE = "response";
 
-  private static final String PARTLY_DONE =
-      ". An earlier request of this call has succeeded. inbox-replay repeats it with the same key,"
-          + " which is safe, but call-never-made would have it carried out again";
+  private static final String SAFE_TO_REPLAY =
+      ". An earlier request has succeeded, and inbox-replay repeats it with the same key, which is safe";
+
+  private static final String FINISH_BY_HAND =
+      "Look at the service, make the missing requests by hand, and run call-answer";
 
   private static final String NOT_REPEATED =
       "The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the"
@@ -125,12 +127,12 @@ public class IdempotentCaller {
                   known.forgotten()
                       ? "the service may have forgotten the key"
                       : "call.camel.yaml or Twinbox has changed since, or a file or jar that the call uses, so a repeat may have another key",
-                  CallOutcome.SETTLE));
+                  known.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
     } else {
       Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
       RequestSequence call =
           new RequestSequence(known.key(), known.maybeBusy(), atMostOnce, sameRows);
-      request(event, call, outcome, request);
+      request(event, call, known.partlyDone(), outcome, request);
     }
   }
 
@@ -143,12 +145,25 @@ public class IdempotentCaller {
         Retry.NEVER,
         known.finalError() != null
             ? known.finalError()
-            : "No result is recorded, as after a crash, a restore or outbox-republish. "
-                + NOT_REPEATED);
+            : leftToOperator(
+                "No result is recorded, as after a crash, a restore or outbox-republish",
+                known.partlyDone()));
+  }
+
+  /** Failures are grouped by how their text begins. */
+  private static String leftToOperator(String error, boolean partlyDone) {
+    return partlyDone
+        ? "An earlier request has succeeded, so the call is never repeated. %s. %s"
+            .formatted(error, FINISH_BY_HAND)
+        : error + ". " + NOT_REPEATED;
   }
 
   private void request(
-      Event event, RequestSequence call, CallOutcome outcome, Consumer<Message> request) {
+      Event event,
+      RequestSequence call,
+      boolean wasPartlyDone,
+      CallOutcome outcome,
+      Consumer<Message> request) {
     Timer.Sample start = Timer.start();
     Instant began = pace.began();
     try {
@@ -165,12 +180,11 @@ public class IdempotentCaller {
       }
     } catch (CallException e) {
       outcome.notCarriedOut = !e.isEffective();
+      outcome.partlyDone = wasPartlyDone || call.hasSucceeded();
       if (atMostOnce && e.isEffective()) {
         start.stop(e.isOutage() ? outage : refused);
-        // Failures are grouped by how their text begins.
-        String partly = call.hasSucceeded() ? "An earlier request has succeeded. " : "";
         throw new RetryException(
-            pace.failed(event, began, e), partly + e.getMessage() + ". " + NOT_REPEATED);
+            pace.failed(event, began, e), leftToOperator(e.getMessage(), outcome.partlyDone));
       }
       RuntimeException lookup = call.failedLookup();
       if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
@@ -180,14 +194,19 @@ public class IdempotentCaller {
       }
       Retry retry = pace.failed(event, began, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);
-      String warning = call.hasSucceeded() ? PARTLY_DONE : "";
-      throw e.isFinal()
-          ? new RetryException(
-              Retry.NEVER,
-              "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. Ask the service what became of it, then run call-answer or call-never-made"
-                      .formatted(e.getMessage(), call.key())
-                  + warning)
-          : new RetryException(retry, Pace.retryAfter(e), e.getMessage() + warning);
+      if (e.isFinal()) {
+        throw new RetryException(
+            Retry.NEVER,
+            "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. %s"
+                .formatted(
+                    e.getMessage(),
+                    call.key(),
+                    outcome.partlyDone
+                        ? "An earlier request has succeeded, too. " + FINISH_BY_HAND
+                        : "Ask the service what became of it, then run call-answer or call-never-made"));
+      }
+      throw new RetryException(
+          retry, Pace.retryAfter(e), e.getMessage() + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
     }
   }
 }

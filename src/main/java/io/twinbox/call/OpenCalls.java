@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -26,6 +27,7 @@ class OpenCalls {
   private final String begin = SqlResources.read("sql/call/begin.sql");
   private final String keepRows = SqlResources.read("sql/call/keep-rows.sql");
   private final String releaseRows = SqlResources.read("sql/call/release-rows.sql");
+  private final String partlyDone = SqlResources.read("sql/call/partly-done.sql");
   private final String republished = SqlResources.read("sql/call/republished.sql");
 
   OpenCalls(
@@ -46,6 +48,7 @@ class OpenCalls {
    * @param waived whether the event is history, for which no call is made
    * @param atMostOnce whether this process, or the one that made that attempt, repeats no call
    * @param finalError the error that has left the call to an operator, or null
+   * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the lookups of earlier attempts as JSON, or null
    */
   record Known(
@@ -59,6 +62,7 @@ class OpenCalls {
       boolean waived,
       boolean atMostOnce,
       String finalError,
+      boolean partlyDone,
       String keptRows) {}
 
   /** Records that a message's call begins. Returns null if the message has nothing to call. */
@@ -85,6 +89,7 @@ class OpenCalls {
                     row.getBoolean("waived"),
                     row.getBoolean("at_most_once"),
                     row.getString("final_error"),
+                    row.getBoolean("partly_done"),
                     row.getString("kept_rows")))
         .optional()
         .orElse(null);
@@ -114,6 +119,15 @@ class OpenCalls {
       @Override
       public void release(Set<String> names) {
         jdbc.sql(releaseRows).params(call).param("names", names.toArray(String[]::new)).update();
+      }
+
+      @Override
+      public void partlyDone() {
+        try {
+          jdbc.sql(partlyDone).params(call).update();
+        } catch (DataAccessException ignored) {
+          // Stopping now would leave the call half done. If it fails, end.sql records this too.
+        }
       }
     };
   }

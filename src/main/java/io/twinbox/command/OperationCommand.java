@@ -28,6 +28,7 @@ final class OperationCommand implements Callable<Integer> {
           "call-answer",
           "call-repeat",
           "call-never-made",
+          "call-start-over",
           "outbox-replay",
           "outbox-republish",
           "pause");

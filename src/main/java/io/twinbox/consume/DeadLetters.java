@@ -147,6 +147,7 @@ public class DeadLetters implements Processor {
     letter.put("key", delivery.key);
     letter.put("callBegan", delivery.call.began);
     letter.put("notCarriedOut", delivery.call.notCarriedOut);
+    letter.put("partlyDone", delivery.call.partlyDone);
     letter.put("response", delivery.call.notCarriedOut ? null : delivery.call.response);
     letter.put("reason", reason(step, cause));
     letter.put("attempts", retry == Retry.COUNTED || retry == Retry.NEVER ? 1 : 0);

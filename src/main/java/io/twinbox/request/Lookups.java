@@ -34,6 +34,9 @@ public final class Lookups {
     default void keep(String lookups) {}
 
     default void release(Set<String> names) {}
+
+    /** Records that a request has succeeded, and that another one follows. */
+    default void partlyDone() {}
   }
 
   /**

@@ -43,10 +43,12 @@ public final class RequestSequence {
   /** The requests that may have been carried out. */
   private final Set<List<String>> identities = new HashSet<>();
 
+  private final Lookups.Database database;
   private final Lookups lookups;
   private Object payload;
   private boolean effective;
   private boolean hasSucceeded;
+  private boolean isSuccessRecorded;
   private boolean hasRequested;
   private boolean hasSent;
   private boolean hasSetBody;
@@ -64,6 +66,7 @@ public final class RequestSequence {
   public RequestSequence(
       String key, boolean maybeBusy, boolean atMostOnce, Lookups.Database database) {
     this.atMostOnce = atMostOnce;
+    this.database = database;
     this.lookups = new Lookups(database);
     this.key = key;
     this.maybeBusy = maybeBusy;
@@ -121,6 +124,10 @@ public final class RequestSequence {
     if (fatal != null) {
       // For example, a second provider must not charge while the first one may have.
       throw fatal;
+    }
+    if (hasSucceeded && !isSuccessRecorded) {
+      database.partlyDone();
+      isSuccessRecorded = true;
     }
     hasRequested = true;
     return new Request(exchange, expectsConflict);

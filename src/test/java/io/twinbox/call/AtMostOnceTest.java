@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.camel.CamelContext;
@@ -172,7 +173,43 @@ class AtMostOnceTest extends TwinboxTest {
     awaitDead(1);
 
     assertThat(service.requests()).extracting(Request::path).containsExactly("/mails", "/copies");
-    assertThat((String) onlyGroup().get("error")).startsWith("An earlier request has succeeded");
+    assertOnlyAResponseSettlesIt();
+  }
+
+  @Test
+  void aRequestThatHasSucceededIsOnRecordIfTheProcessDiesDuringTheNext() {
+    List<Long> recorded = new CopyOnWriteArrayList<>();
+    service.answerWith(
+        request -> {
+          recorded.add(count("transactional_inbox_call WHERE partly_done"));
+          return new Answer(200, "sent");
+        });
+    publish("{}", Map.of("outbox_id", "first", "copy", "yes"));
+    awaitResponses(1);
+    assertThat(recorded).containsExactly(0L, 1L);
+
+    jdbc.update(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, partly_done) VALUES ('ledger', 'second', true)");
+    mail("second");
+    awaitDead(1);
+    assertOnlyAResponseSettlesIt();
+  }
+
+  private void assertOnlyAResponseSettlesIt() {
+    operate("inbox-replay", Map.of());
+    awaitDead(1);
+    Map<String, Object> group = onlyGroup();
+    String key = jdbc.queryForObject("SELECT key FROM inbox_dead", String.class);
+    assertThat((String) group.get("error")).startsWith("An earlier request has succeeded");
+    for (Object advice :
+        List.of(
+            group, operate("search", Map.of("for", key)), operate("event", Map.of("ids", key)))) {
+      assertThat(advice.toString())
+          .contains("call-answer")
+          .doesNotContainIgnoringCase("call-never-made", "call again");
+    }
+    assertThat(operate("call-never-made", Map.of("ids", key)))
+        .containsExactly(Map.of("requested", 0L));
   }
 
   @ParameterizedTest
@@ -319,6 +356,26 @@ class AtMostOnceTest extends TwinboxTest {
     assertThat(service.requests()).hasSize(3);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGroupsResponseThatTheHandlerCannotUseIsReplaced(boolean byItsFirstId) {
+    String first = groupOfThree();
+    operate("call-answer", Map.of("id", first, "answer", "unusable"));
+    eventually()
+        .until(() -> count("inbox_message WHERE last_error LIKE '%mail_response_check%'") == 3);
+    jdbc.update("UPDATE transactional_inbox_dead_letter SET due_at = 'infinity', attempts = 10");
+    Map<String, Object> group = onlyGroup();
+    assertThat(group)
+        .containsEntry("call_state", "carried out")
+        .containsEntry("at_most_once", true);
+
+    String id = byItsFirstId ? first : (String) group.get("group");
+    operate("call-answer", Map.of("id", id, "answer", "probably sent"));
+
+    assertThat(awaitResponses(3)).containsOnly("probably sent");
+    assertThat(service.requests()).hasSize(3);
+  }
+
   @Test
   void aGroupOfCallsThatCanBeRepeatedNeedsAResponseForEach() {
     String group = groupOfThree();
@@ -326,7 +383,7 @@ class AtMostOnceTest extends TwinboxTest {
 
     assertThatThrownBy(() -> operate("call-answer", Map.of("id", group, "answer", "{}")))
         .rootCause()
-        .hasMessageContaining("more than one row");
+        .hasMessageContaining("one message at a time");
   }
 
   @Test

@@ -96,6 +96,7 @@ class OpenCallsTest extends TwinboxTest {
         .param("key", key)
         .param("response", null, Types.VARCHAR)
         .param("notCarriedOut", notCarriedOut)
+        .param("partlyDone", false)
         .param("dead", true)
         .param("reason", "It has failed")
         .param("callBegan", attempt.began())
@@ -129,6 +130,27 @@ class OpenCallsTest extends TwinboxTest {
         "The service answered 502. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made";
     failInOldPod(old);
     assertThat(begin("mail")).returns(old, Known::finalError);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "An earlier request has succeeded. The service answered 429. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made",
+        "The service answered 400. An earlier request of this call has succeeded. inbox-replay repeats it with the same key, which is safe, but call-never-made would have it carried out again"
+      })
+  void aRequestThatHasSucceededInAnOldPodIsRepeatedOnlyByStartingOver(String error) {
+    store("partly", 1, 1, "infinity");
+    store("other", 1, 1, "infinity");
+    end("partly", begin("partly"), false);
+    failInOldPod(error);
+    end("other", begin("other"), false);
+    assertThat(count("(SELECT DISTINCT group_id FROM twinbox_failure) AS groups")).isEqualTo(2);
+
+    operate("call-never-made", Map.of("ids", "partly,other", "reason", "INC-1"));
+    assertThat(count("inbox_dead WHERE key = 'partly' AND replay")).isZero();
+
+    operate("call-start-over", Map.of("ids", "partly", "reason", "It was only a login"));
+    assertThat(begin("partly")).returns("partly/2", Known::key).returns(false, Known::partlyDone);
   }
 
   @ParameterizedTest

@@ -119,7 +119,7 @@ abstract class CallRouteFixture {
             .build();
     return route.run(
         request -> Messages.copy(message, request),
-        new RequestSequence(key, maybeBusy, atMostOnce, null));
+        new RequestSequence(key, maybeBusy, atMostOnce, query -> null));
   }
 
   String call(String steps, Map<String, String> attributes) {
