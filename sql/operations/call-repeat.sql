@@ -8,6 +8,6 @@ WITH given AS (
 SELECT call_repeat(array_agg(id), false, :reason) AS requested,
        CASE WHEN EXISTS (TABLE given) THEN ARRAY(SELECT name FROM given) ELSE array_agg(CAST(id AS text)) END AS asked
 FROM inbox_message
-WHERE consumer = :consumer
+WHERE (consumer = :consumer OR :consumer = '' AND EXISTS (TABLE given))
   AND (last_error ILIKE '%' || :error_like || '%') IS NOT FALSE
   AND CASE WHEN EXISTS (TABLE given) THEN id IN (SELECT id FROM given) ELSE state = 'dead' END

@@ -8,7 +8,7 @@ SELECT wanted.id,
          WHEN s.id IS NOT NULL THEN s.state || CASE WHEN s.created_at IS NULL THEN ', and its payload has been deleted' ELSE '' END
          WHEN l.id IS NULL AND i.consumer IS NULL THEN 'nothing is known of this id. If it is an ordering key, run search'
          ELSE 'not in this database'
-       END || CASE WHEN s.topic_name <> :topic THEN '. To repair it, set TOPIC_NAME=' || s.topic_name ELSE '' END AS outbox,
+       END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, set TOPIC_NAME=' || s.topic_name ELSE '' END AS outbox,
        CASE
          WHEN l.state = 'discarded' THEN 'discarded' || CASE l.call_state
            WHEN 'carried out' THEN ', but its call took effect'
@@ -27,7 +27,7 @@ SELECT wanted.id,
          WHEN s.id IS NULL THEN 'nothing is known of this id'
          WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Ask for its key (twinbox.consume.key)'
          ELSE 'not received yet'
-       END || CASE WHEN l.consumer <> :consumer THEN '. To repair it, set TWINBOX_CONSUMER=' || l.consumer ELSE '' END AS inbox,
+       END || CASE WHEN l.consumer <> nullif(:consumer, '') THEN '. To repair it, set TWINBOX_CONSUMER=' || l.consumer ELSE '' END AS inbox,
        s.topic_name AS topic, s.state, s.created_at, s.done_at, s.last_error,
        CASE WHEN l.discarded_at IS NULL THEN i.created_at END AS applied_at, l.discarded_at,
        l.id AS dead_letter, l.last_error AS consumer_error,

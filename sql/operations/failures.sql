@@ -30,6 +30,7 @@ grouped AS (
   LIMIT :limit
 )
 SELECT group_id AS "group", name, state, count, holds_back, first_at, last_at, call_state, part, error, advice, repairs,
+       CASE WHEN part = 'inbox' AND name <> nullif(:consumer, '') THEN 'TWINBOX_CONSUMER=' || name END AS repair_with,
        nullif(at_most_once, false) AS at_most_once, rows_without_limit
 FROM grouped
 CROSS JOIN twinbox_repairs(part, state, call_state, has_key, at_most_once, partly_done)

@@ -36,7 +36,7 @@ BEGIN
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
-        'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause')
+        'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.

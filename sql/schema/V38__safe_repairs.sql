@@ -267,3 +267,28 @@ AS $$
   CROSS JOIN twinbox_repairs(CASE WHEN here.state IS NULL THEN 'outbox' ELSE 'inbox' END, coalesce(here.state, there.state), m.call_state, its_key IS NOT NULL,
                              c.at_most_once, c.partly_done) AS r
 $$;
+
+-- The right database ------------------------------------------------------------------------------------------------------
+
+CREATE FUNCTION twinbox_has_run(side text, its_name text)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+  SELECT CASE side
+    WHEN 'inbox' THEN
+      EXISTS (SELECT FROM transactional_inbox_consumer WHERE consumer = its_name)
+      OR EXISTS (SELECT FROM twinbox_process WHERE part = 'consume' AND name = its_name)
+      OR EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_name)
+      OR EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_name)
+    ELSE
+      EXISTS (SELECT FROM twinbox_process WHERE part <> 'consume' AND name = its_name)
+      OR EXISTS (SELECT FROM produce_watermark WHERE topic_name = its_name)
+      OR EXISTS (SELECT FROM pubsub_outbox WHERE topic_name = its_name)
+      OR EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = its_name)
+  END
+$$;
+
+COMMENT ON FUNCTION twinbox_has_run(text, text) IS
+  'Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.';

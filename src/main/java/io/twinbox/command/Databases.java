@@ -55,6 +55,16 @@ final class Databases {
     return StringUtils.hasText(inboxUrl);
   }
 
+  /** Returns the consumer's database, which may be the primary one. */
+  DataSource inbox() throws SQLException {
+    if (!hasSeparateInbox()) {
+      return primary();
+    }
+    // If it is unreachable, this names the right setting.
+    connectToInbox().close();
+    return dataSource(inboxUrl, INBOX);
+  }
+
   Connection connectToInbox() throws SQLException {
     if (!hasSeparateInbox()) {
       return primary().getConnection();

@@ -1,16 +1,22 @@
 package io.twinbox.command;
 
+import io.twinbox.command.Target.Side;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,6 +67,14 @@ final class OperationCommand implements Callable<Integer> {
     }
     spec.addOption(flag("--yes", "Commit. Without it, changes are rolled back"));
     spec.addOption(flag("--json", "Print JSON instead of a table"));
+    if (lacksField("database")) {
+      spec.addOption(
+          OptionSpec.builder("--database")
+              .type(Side.class)
+              .paramLabel("outbox|inbox")
+              .description("With TWINBOX_RECONCILE_INBOX_URL: use only this database")
+              .build());
+    }
     if (isAwaitable()) {
       spec.addOption(
           OptionSpec.builder("--wait")
@@ -78,12 +92,24 @@ final class OperationCommand implements Callable<Integer> {
 
   /** A topic's file may replace ours. */
   private boolean isAwaitable() {
-    return AWAITABLE.contains(file.name())
-        && file.fields().stream().noneMatch(field -> field.name().equals("wait"));
+    return AWAITABLE.contains(file.name()) && lacksField("wait");
+  }
+
+  private boolean lacksField(String name) {
+    return file.fields().stream().noneMatch(field -> field.name().equals(name));
+  }
+
+  private boolean isRepair() {
+    return file.fields().stream()
+        .anyMatch(field -> field.name().equals("reason") && field.required());
   }
 
   private boolean isPause() {
     return file.name().equals("pause");
+  }
+
+  private boolean isErase() {
+    return file.name().equals("erase");
   }
 
   CommandSpec spec() {
@@ -99,15 +125,27 @@ final class OperationCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws InterruptedException, SQLException {
     ParseResult given = spec.commandLine().getParseResult();
     Map<String, String> arguments = new HashMap<>();
     for (SqlFile.Field field : file.fields()) {
       arguments.put(field.name(), argument(given, field));
     }
     boolean commit = given.hasMatchedOption("--yes");
-    SqlOperations operations = new SqlOperations(new Databases(environment).primary(), environment);
-    Result result = operations.run(file, arguments, WHO, commit);
+    Databases databases = new Databases(environment);
+    Side chosen = lacksField("database") ? given.matchedOptionValue("--database", null) : null;
+    Target target = Target.of(file.name(), arguments, chosen, environment);
+    Side side = chosen == null ? target.side() : chosen;
+    DataSource database = side == null ? databases.primary() : side.in(databases);
+    boolean neverRan = target.hasNeverRunIn(database);
+    if (databases.hasSeparateInbox() && chosen == null) {
+      requireClearChoice(target, neverRan, databases);
+    }
+    SqlOperations operations = new SqlOperations(database, environment);
+    Result result =
+        side == null && databases.hasSeparateInbox()
+            ? lookInBoth(databases, arguments)
+            : operations.run(file, arguments, WHO, commit);
     boolean underWay = commit && isAwaitable() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;
     boolean json = given.hasMatchedOption("--json");
@@ -143,12 +181,25 @@ final class OperationCommand implements Callable<Integer> {
     }
     if (underWay && (seconds == null || has(outcome, "pending"))) {
       err.printf(
-          "To see what becomes of them, run: outcome --repair=%d%n", result.repair().number());
+          "To see what becomes of them, run: %s outcome --repair=%d%s%n",
+          Shell.program(TopicSettings.folder(environment), Path.of(".")),
+          result.repair().number(),
+          databases.hasSeparateInbox() ? " --database=" + side : "");
     }
     if (has(outcome, "pending")) {
       for (Map<String, Object> paused : pauses(operations)) {
         err.printf("Note that %s of %s is paused.%n", paused.get("part"), paused.get("name"));
       }
+    }
+    if (neverRan) {
+      err.printf(
+          "Warning: the %s has never run in this database. If it runs elsewhere or under another name, %s. Check the name and the database (docs/restore.md#two-databases).%n",
+          target.describe(), isPause() ? "it is NOT paused" : "this command has not reached it");
+    }
+    // A consumer may be paused before its first start. An erase is recorded even if it is repeated.
+    boolean mustChange = (neverRan && isRepair() && !isPause()) || isErase();
+    if (result.missed() || (mustChange && !result.changed())) {
+      return 1;
     }
     if (!commit || seconds == null) {
       return 0;
@@ -163,6 +214,42 @@ final class OperationCommand implements Callable<Integer> {
       return NOT_FINAL;
     }
     return has(outcome, "held back") ? 1 : 0;
+  }
+
+  private void requireClearChoice(Target target, boolean neverRan, Databases databases)
+      throws SQLException {
+    // An id can name different events in the two.
+    if (isErase()) {
+      throw new IllegalArgumentException(
+          "Two databases are set. Run erase with --database=inbox, and then with --database=outbox.");
+    }
+    if (neverRan && !target.hasNeverRunIn(target.side().other().in(databases))) {
+      throw new IllegalArgumentException(
+          "The %1$s has run in the database of the %2$s, but never in that of the %3$s, so nothing was done. Check SPRING_DATASOURCE_URL and TWINBOX_RECONCILE_INBOX_URL, or add --database=%2$s."
+              .formatted(target.describe(), target.side().other(), target.side()));
+    }
+  }
+
+  /** Returns the rows of both databases, each with the name of its own. */
+  private Result lookInBoth(Databases databases, Map<String, String> arguments)
+      throws SQLException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    long total = 0;
+    boolean isList = false;
+    for (Side side : Side.values()) {
+      // The outbox's database would say that the consumer is not running, and has received nothing.
+      Environment settings =
+          side == Side.outbox && Set.of("overview", "event", "search").contains(file.name())
+              ? TopicSettings.with(environment, Map.of("twinbox.consumer", ""))
+              : environment;
+      Result part =
+          new SqlOperations(side.in(databases), settings).run(file, arguments, WHO, false);
+      part.rows().forEach(row -> row.put("database", side.name()));
+      rows.addAll(part.rows());
+      isList |= part.total() != null;
+      total += part.total() == null ? 0 : part.total();
+    }
+    return new Result(rows, List.of(), false, false, false, isList ? total : null, null);
   }
 
   private List<Map<String, Object>> pauses(SqlOperations operations) {

@@ -7,44 +7,75 @@ import java.util.Map;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** Explains what a repair has skipped, and why. Runs in the repair's transaction. */
-record RepairNotes(List<String> lines, boolean skipped) {
+/**
+ * Explains what a repair has skipped, and why. Runs in the repair's transaction.
+ *
+ * @param missed whether it has found nothing of what it was meant for, not even repaired already
+ */
+record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
+
+  private static final String GROUP = "^group-[0-9a-f]{1,12}$";
 
   /**
+   * @param parameters those of the repair's statement
    * @param asked the ids that the operator gave, as a PostgreSQL array, or null
    */
   static RepairNotes read(
       NamedParameterJdbcTemplate jdbc,
-      MapSqlParameterSource settings,
+      MapSqlParameterSource parameters,
       String repair,
       String asked) {
-    List<String> notes = new ArrayList<>();
-    boolean skipped = false;
-    if (asked != null) {
-      String part = repair.startsWith("outbox") ? "outbox" : "inbox";
-      notes.addAll(skipped(jdbc, settings.addValue("asked", asked), part));
-      skipped = !notes.isEmpty();
-    } else if (!jdbc.queryForObject(
-        "SELECT EXISTS (SELECT FROM twinbox_audit WHERE at = now() AND ids <> '{}')",
-        settings,
-        Boolean.class)) {
-      notes.add(nothingMatches(repair, settings.getValue("topic"), settings.getValue("consumer")));
+    boolean changed =
+        jdbc.queryForObject(
+            "SELECT EXISTS (SELECT FROM twinbox_audit WHERE at = now() AND ids <> '{}')",
+            parameters,
+            Boolean.class);
+    if (asked == null) {
+      return changed
+          ? new RepairNotes(List.of(), false, false)
+          : nothingMatches(jdbc, parameters, repair);
     }
+    String part = repair.startsWith("outbox") ? "outbox" : "inbox";
+    parameters.addValue("asked", asked).addValue("side", part).addValue("group", GROUP);
+    List<String> notes = new ArrayList<>(skipped(jdbc, parameters, part));
+    boolean skipped = !notes.isEmpty();
     notes.addAll(
         jdbc.queryForList(SqlResources.read("sql/call/discarded.sql"), Map.of(), String.class));
-    return new RepairNotes(notes, skipped);
+    boolean missed =
+        skipped
+            && !changed
+            && !jdbc.queryForObject(
+                SqlResources.read("sql/repair/found.sql"), parameters, Boolean.class);
+    return new RepairNotes(notes, skipped, missed);
   }
 
-  private static String nothingMatches(String repair, Object topic, Object consumer) {
+  private static RepairNotes nothingMatches(
+      NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, String repair) {
     if (repair.equals("resume")) {
-      return "It is not paused. The operation pauses lists what is.";
+      return note("It is not paused. The operation pauses lists what is.", false);
     }
-    boolean ofConsumer = repair.matches("(inbox|call)-.*");
-    return "".equals(ofConsumer ? consumer : topic)
-        ? "No %1$s is selected, so nothing was repaired. Run this in the %1$s's folder, or set TWINBOX_TOPIC_DIR to it."
-            .formatted(ofConsumer ? "consumer" : "topic")
-        : "Nothing in the topic '%s' or for the consumer '%s' matches these options."
-            .formatted(topic, consumer);
+    if (repair.equals("accept-name")) {
+      return jdbc.queryForObject(
+              "SELECT EXISTS (SELECT FROM twinbox_name WHERE setting = :setting AND used_by = :used_by)",
+              parameters,
+              Boolean.class)
+          ? note("This value is accepted already.", false)
+          : note("This database has no such name on record. Check --setting and --used-by.", true);
+    }
+    String subject = repair.matches("(inbox|call)-.*") ? "consumer" : "topic";
+    return "".equals(parameters.getValue(subject))
+        ? note(
+            "No %1$s is selected, so nothing was repaired. Run this in the %1$s's folder, or set TWINBOX_TOPIC_DIR to it."
+                .formatted(subject),
+            true)
+        : note(
+            "Nothing in the topic '%s' or for the consumer '%s' matches these options."
+                .formatted(parameters.getValue("topic"), parameters.getValue("consumer")),
+            false);
+  }
+
+  private static RepairNotes note(String line, boolean missed) {
+    return new RepairNotes(List.of(line), false, missed);
   }
 
   private static List<String> skipped(
@@ -68,6 +99,15 @@ record RepairNotes(List<String> lines, boolean skipped) {
     long more = (Long) first.get(0).get("count") - first.size();
     List<String> lines = new ArrayList<>();
     for (String id : part.equals("inbox") ? spelled(jdbc, parameters, ids) : ids) {
+      if (id.matches(GROUP)) {
+        String why =
+            jdbc.queryForObject(
+                SqlResources.read("sql/repair/skipped-group.sql"),
+                parameters.addValue("ids", id),
+                String.class);
+        lines.add("Skipped %s: %s.".formatted(id, why));
+        continue;
+      }
       // The outbox has no stored messages and no message keys, so the id can only be an event's.
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
       lines.addAll(

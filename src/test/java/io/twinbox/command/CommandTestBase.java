@@ -61,9 +61,13 @@ abstract class CommandTestBase extends TwinboxTest {
     return rows;
   }
 
+  int commit(String command) {
+    return run((command + " --reason=INC-7 --yes").split(" "));
+  }
+
   /** Commits a repair, and returns its output with single spaces. */
   String repair(String command) {
-    assertThat(run((command + " --reason=INC-7 --yes").split(" "))).as("%s", err).isZero();
+    assertThat(commit(command)).as("%s", err).isZero();
     return out.toString().replaceAll(" +", " ");
   }
 }

@@ -189,7 +189,8 @@ class CommandsTest extends CommandTestBase {
           {"outbox-republish --ids=" + waits, "0", "waits for dispatch to publish it to orders."},
           {"produce-clear-rejects", "0", none},
         }) {
-      assertThat(run((repair[0] + " --reason=why").split(" "))).isZero();
+      boolean findsNothing = repair[0].endsWith("--id=5") || repair[2].equals(unknown);
+      assertThat(run((repair[0] + " --reason=why").split(" "))).isEqualTo(findsNothing ? 1 : 0);
       assertThat(out.toString().strip()).as(repair[0]).endsWith(repair[1]).hasLineCount(2);
       assertThat(err.toString()).as(repair[0]).contains(repair[2]);
     }

@@ -305,15 +305,16 @@ class EraseTest extends CommandTestBase {
     store("refunds-ledger", null);
     jdbc.update("UPDATE transactional_inbox_dead_letter SET due_at = NULL WHERE id = 1");
 
-    assertThat(repair("erase --ids=%s,%s,1".formatted(event, elsewhere)))
+    assertThat(commit("erase --ids=%s,%s,1".formatted(event, elsewhere))).isOne();
+    assertThat(out.toString().replaceAll(" +", " "))
         .contains(
             "skipped: belongs to the topic refunds",
             "skipped: belongs to the consumer refunds-ledger",
             "1 skipped: no stored message of the consumer 'ledger'");
-    repair("outbox-discard --ids=" + event);
+    assertThat(commit("outbox-discard --ids=" + event)).isOne();
     assertThat(err.toString()).contains("Skipped " + event, "TOPIC_NAME=refunds");
     for (String repair : List.of("inbox-discard --ids=1", "inbox-assign-key --ids=2 --key=a")) {
-      repair(repair);
+      assertThat(commit(repair)).isOne();
       assertThat(err.toString()).contains("Skipped", "TWINBOX_CONSUMER=refunds-ledger");
     }
 

@@ -68,7 +68,8 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessThatCannotReadThePauseBeginsNothingAndCountsAsEndedAfterAMinute() throws IOException {
+  void aProcessThatCannotReadThePauseBeginsNothingAndCountsAsEndedAfterAMinute()
+      throws IOException {
     Pause process = process();
     clock.addAndGet(Duration.ofSeconds(15).toNanos());
     assertThat(process.tryBegin()).isFalse();

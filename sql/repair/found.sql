@@ -1,0 +1,19 @@
+-- Returns whether a repair that has changed nothing has found any of its ids, as it does when it is repeated.
+WITH asked AS (
+  SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
+)
+-- A group that is gone may have been repaired. One that still has members belongs to somebody else.
+SELECT EXISTS (SELECT FROM asked WHERE id ~ :group AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
+    OR CASE :side
+         WHEN 'outbox' THEN EXISTS (SELECT FROM asked, outbox_origin(twinbox_uuid(id)) WHERE :topic IN (topic_name, '') AND topic_name IS NOT NULL)
+         ELSE EXISTS (
+           SELECT
+           FROM twinbox_readings(:topic, :source, :consumer, :key_parts, ARRAY(TABLE asked)) AS r
+           LEFT JOIN inbox_message AS m ON m.id = r.stored
+           WHERE CASE
+                   WHEN m.id IS NOT NULL THEN :consumer IN (m.consumer, '')
+                   -- Its row is deleted when a message takes effect.
+                   WHEN r.kind = 'stored' THEN r.is_known
+                   ELSE EXISTS (SELECT FROM transactional_inbox WHERE consumer = r.consumer AND idempotency_key = r.key)
+                 END)
+       END

@@ -1,0 +1,11 @@
+-- Says why a repair has found nothing in a group of failures.
+SELECT coalesce(
+  (SELECT CASE
+            WHEN part <> :side THEN format('it is a group in the %s. failures says which repairs apply', part)
+            WHEN part = 'inbox' THEN format('it belongs to the consumer %1$s. To repair it, set TWINBOX_CONSUMER=%1$s', name)
+            ELSE format('it belongs to the topic %1$s. To repair it, set TOPIC_NAME=%1$s', name)
+          END
+   FROM twinbox_failure
+   WHERE group_id = :ids
+   LIMIT 1),
+  'this group is empty. Its members are repaired, or have another error or state now. failures lists the current groups')

@@ -1,0 +1,154 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.local.FreePort;
+import io.twinbox.local.LocalPostgres;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A command reaches the consumer or topic that it is meant for, or says that it has not. */
+class RepairTargetTest extends CommandTestBase {
+
+  private static final String INBOX_URL = "twinbox.reconcile.inbox.url";
+
+  @BeforeEach
+  void consumer() {
+    settings.put("twinbox.consumer", "ledger");
+    put("an event");
+  }
+
+  /** Gives the consumer a database of its own, with the variables of restore.md. */
+  private JdbcTemplate ownDatabase() {
+    String url = createDatabase();
+    settings.put(INBOX_URL, url);
+    settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
+    settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
+    return new JdbcTemplate(dataSource(url));
+  }
+
+  private static void deadLetter(JdbcTemplate database, String consumer) {
+    database.update(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)
+        VALUES (?, 'E1', 'm', '', '{}', 'no account', 10)
+        """,
+        consumer);
+  }
+
+  @Test
+  void aConsumerIsPausedInItsOwnDatabaseAndDispatchInTheOutboxs() throws IOException {
+    JdbcTemplate inbox = ownDatabase();
+    inbox.execute(
+        "INSERT INTO twinbox_process (id, part, name, process) VALUES (gen_random_uuid(), 'consume', 'ledger', 'pod')");
+
+    assertThat(commit("pause --wait=0")).as("the pod has not confirmed it").isEqualTo(4);
+    repair("pause --part=dispatch");
+    assertThat(rows("pauses", "part", "database"))
+        .containsExactly("dispatch outbox", "consume inbox");
+
+    repair("resume");
+    assertThat(rows("pauses", "part")).containsExactly("dispatch");
+  }
+
+  @Test
+  void whatFailuresListsInTwoDatabasesIsRepairedAndFollowedInTheRightOne() throws IOException {
+    deadLetter(ownDatabase(), "ledger");
+    jdbc.execute("UPDATE pubsub_outbox_queue SET attempts = 20, due_at = 'infinity'");
+    List<String> groups = rows("failures", "group");
+    assertThat(groups).hasSize(2);
+
+    assertThat(repair("outbox-replay --ids=" + groups.get(0))).endsWith("1\n");
+    assertThat(repair("inbox-replay --ids=" + groups.get(1))).endsWith("1\n");
+
+    assertThat(err.toString()).contains("twinbox.jar outcome --repair=1 --database=inbox");
+    assertThat(rows("outcome --repair=1 --database=inbox", "outcome")).containsExactly("pending");
+    assertThat(rows("overview", "step", "state", "database"))
+        .contains("outbox waiting outbox", "inbox dead inbox")
+        .doesNotContain("inbox not running outbox");
+  }
+
+  @Test
+  void aCommandDoesNotGuessBetweenTwoDatabases() {
+    ownDatabase();
+    deadLetter(jdbc, "ledger");
+
+    for (String command : List.of("pause", "inbox-replay", "erase --ids=E1")) {
+      assertThat(commit(command)).as(command).isEqualTo(2);
+      assertThat(err.toString()).contains("--database=outbox");
+    }
+    assertThat(repair("inbox-replay --database=outbox")).endsWith("1\n");
+
+    settings.put(INBOX_URL, "jdbc:postgresql://127.0.0.1:%d/inbox".formatted(FreePort.next()));
+    assertThat(commit("pause")).isEqualTo(3);
+    assertThat(err.toString()).contains("TWINBOX_RECONCILE_INBOX_URL");
+  }
+
+  @Test
+  void aRepairFailsIfItsConsumerOrTopicHasNeverRunInTheDatabase() {
+    deadLetter(jdbc, "ledger");
+    settings.put("twinbox.consumer", "legder");
+    settings.put("topic.name", "odrers");
+
+    for (String command :
+        List.of(
+            "inbox-replay", "call-repeat", "resume", "outbox-replay", "resume --part=dispatch")) {
+      assertThat(commit(command)).as(command).isOne();
+      assertThat(err.toString()).contains("has never run in this database");
+    }
+    assertThat(commit("accept-name --setting=topic.name --used-by=legder --value=a")).isOne();
+  }
+
+  @Test
+  void aConsumerCanBePausedAndResumedBeforeItsFirstStart() {
+    repair("pause --wait");
+    assertThat(err.toString()).contains("'ledger' has never run", "it is NOT paused");
+    repair("pause --wait");
+
+    repair("resume");
+    repair("resume");
+    assertThat(count("twinbox_pause")).isZero();
+  }
+
+  @Test
+  void aRepeatedRepairSucceedsButOneWhoseIdsAreUnknownFails() throws IOException {
+    deadLetter(jdbc, "ledger");
+    String group = rows("failures", "group").get(0);
+    // As consume does after a replay.
+    jdbc.execute(
+        "DELETE FROM transactional_inbox_dead_letter; INSERT INTO transactional_inbox VALUES ('ledger', 'E1')");
+    String event = put("discarded").toString();
+    repair("outbox-discard --ids=" + event);
+
+    repair("outbox-discard --ids=" + event);
+    repair("inbox-replay");
+    repair("call-answer --answer=a --id=E1,E2");
+    for (String id : List.of("1", "E1", group)) {
+      repair("inbox-replay --ids=" + id);
+    }
+    assertThat(err.toString()).contains("this group is empty");
+    for (String id : List.of("2", "E2", event)) {
+      assertThat(commit("inbox-discard --ids=" + id)).as(id).isOne();
+    }
+  }
+
+  @Test
+  void theGroupOfAnotherConsumerIsRepairedAsFailuresSays() throws IOException {
+    deadLetter(jdbc, "ledger");
+    deadLetter(jdbc, "mail");
+    jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders')");
+    assertThat(rows("failures", "repair_with")).containsExactly("null", "TWINBOX_CONSUMER=mail");
+    String replay = "inbox-replay --ids=" + rows("failures", "group").get(1);
+
+    assertThat(commit(replay)).isOne();
+    assertThat(err.toString()).contains("set TWINBOX_CONSUMER=mail");
+
+    // As in the topic's folder, or the project's.
+    settings.put("twinbox.consumer", "");
+    assertThat(repair(replay)).endsWith("1\n");
+    assertThat(commit("inbox-replay")).as("without ids, it needs a consumer").isOne();
+  }
+}
