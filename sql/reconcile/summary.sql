@@ -14,7 +14,7 @@ WITH counted AS (
 SELECT s.n, s.state, c.events, s.next_step, s.kind = 'pending' AS pending,
        CASE WHEN s.kind = 'fault' THEN names[1 : (:limit)] ELSE '{}' END AS names,
        CASE WHEN s.kind = 'fault' THEN cardinality(names) ELSE 0 END AS named,
-       'java -jar twinbox.jar ' || CASE s.state
+       CAST(:program AS text) || ' ' || CASE s.state
          -- Whole days, because the query may filter by a DATE.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(date_trunc('day', first_watermark), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))

@@ -3,6 +3,7 @@ package io.twinbox.dev;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.command.LocalBackends;
+import io.twinbox.command.Shell;
 import io.twinbox.errors.Finding;
 import io.twinbox.local.Backends;
 import io.twinbox.local.LocalPostgres;
@@ -50,8 +51,7 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   static String quote(Object word) {
-    String text = word.toString();
-    return text.matches("[\\w./:@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    return Shell.quote(word);
   }
 
   @Override

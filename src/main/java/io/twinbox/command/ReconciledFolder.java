@@ -41,11 +41,16 @@ final class ReconciledFolder implements AutoCloseable {
   /** What has kept the folder from being reconciled, or null. */
   String error;
 
+  private final String program;
   private final Consumer<String> progress;
   private Connection inbox;
 
-  ReconciledFolder(Path dir, Consumer<String> progress) {
+  /**
+   * @param ownFolder the folder that a command would use if it were run as reconcile was
+   */
+  ReconciledFolder(Path dir, Path ownFolder, Consumer<String> progress) {
     this.dir = dir;
+    this.program = Shell.program(dir, ownFolder);
     this.progress = progress;
   }
 
@@ -120,7 +125,8 @@ final class ReconciledFolder implements AutoCloseable {
         readBigQuery(settings, from, until, reconciliation);
       }
       databases.exposeInboxTo(outbox, from);
-      states.addAll(reconciliation.run(settings, from, until, limit, databases.pausedAt()));
+      states.addAll(
+          reconciliation.run(settings, from, until, limit, databases.pausedAt(), program));
     }
     if (states.isEmpty()) {
       notes.add("No events were compared, because this span has none.");

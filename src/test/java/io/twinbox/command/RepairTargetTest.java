@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A command reaches the consumer or topic that it is meant for, or says that it has not. */
@@ -150,5 +154,32 @@ class RepairTargetTest extends CommandTestBase {
     settings.put("twinbox.consumer", "");
     assertThat(repair(replay)).endsWith("1\n");
     assertThat(commit("inbox-replay")).as("without ids, it needs a consumer").isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRepairThatReconcilePrintsForAFolderWorksWhereItWasPrinted(boolean twoDatabases)
+      throws IOException {
+    JdbcTemplate inbox = twoDatabases ? ownDatabase() : jdbc;
+    deadLetter(inbox, "ledger");
+    inbox.update(
+        "UPDATE transactional_inbox_dead_letter SET idempotency_key = ?", put("failed").toString());
+    Path folder = Files.createDirectories(topicDir.resolve("topics/our ledger"));
+    StringBuilder properties = new StringBuilder();
+    for (String name : List.copyOf(settings.keySet())) {
+      if (!name.startsWith("spring.") && !name.equals("twinbox.topic-dir")) {
+        properties.append(name).append('=').append(settings.remove(name)).append('\n');
+      }
+    }
+    Files.writeString(folder.resolve("topic.properties"), properties);
+
+    assertThat(run("reconcile", topicDir.resolve("topics").toString())).isOne();
+
+    String command = "inbox-replay --reason=reconcile --ids=1";
+    assertThat(out.toString())
+        .contains("TWINBOX_TOPIC_DIR='%s' java -jar twinbox.jar %s\n".formatted(folder, command));
+    settings.put("twinbox.topic-dir", folder.toString());
+    assertThat(run((command + " --yes").split(" "))).isZero();
+    assertThat(inbox.queryForObject("SELECT replay FROM inbox_dead", Boolean.class)).isTrue();
   }
 }
