@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /** Makes the local BigQuery fail in the ways that the real one does. */
 public final class Faults {
@@ -31,7 +30,6 @@ public final class Faults {
   private final Queue<ApiError> jobErrors = new ConcurrentLinkedQueue<>();
   private int rowsPerSecond = ROWS_PER_SECOND;
   private long quotaUsedUntil = System.nanoTime();
-  private volatile Duration latency = Duration.ZERO;
   private volatile Duration queryDuration = Duration.ZERO;
   private volatile int pageRows = Integer.MAX_VALUE;
   private final Map<String, String> replacements = new ConcurrentHashMap<>();
@@ -91,11 +89,6 @@ public final class Faults {
     };
   }
 
-  /** Delays each response. */
-  public void latency(Duration perCall) {
-    latency = perCall;
-  }
-
   /** Makes each query take at least this long, unless the faults are cleared first. */
   public void queryDuration(Duration atLeast) {
     queryDuration = atLeast;
@@ -137,7 +130,6 @@ public final class Faults {
     next.values().forEach(Queue::clear);
     jobErrors.clear();
     replacements.clear();
-    latency = Duration.ZERO;
     queryDuration = Duration.ZERO;
     pageRows = Integer.MAX_VALUE;
     rowsPerSecond(ROWS_PER_SECOND);
@@ -151,7 +143,6 @@ public final class Faults {
   /** Counts a call. Returns {@link #CUT} or null, or throws the call's error. */
   ApiError take(Call call) {
     calls.get(call).incrementAndGet();
-    LockSupport.parkNanos(latency.toNanos());
     ApiError error = next.get(call).poll();
     if (error != null && error.status != 200) {
       throw error;
