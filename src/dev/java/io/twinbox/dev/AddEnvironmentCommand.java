@@ -54,7 +54,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     }
     first = new Environment(new SharedFiles(project).deployDir().normalize());
     dir = project.resolve(first + "-" + name).normalize();
-    Matcher module = MODULE.matcher(Environment.code(first.dir().resolve("main.tf")));
+    Matcher module = MODULE.matcher(Environment.withoutComments(first.dir().resolve("main.tf")));
     if (!new SharedFiles(project).exist() || !module.find()) {
       throw new IllegalArgumentException(
           "%s lacks deploy/twinbox, or a deploy/main.tf with the module twinbox. Pass a project that init has created."
@@ -158,7 +158,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
   }
 
   private String firstOverlay() {
-    return Environment.code(first.dir().resolve(Kustomization.FILE));
+    return Environment.withoutComments(first.dir().resolve(Kustomization.FILE));
   }
 
   private String placeholder() {

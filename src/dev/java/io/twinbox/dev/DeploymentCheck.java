@@ -27,7 +27,7 @@ final class DeploymentCheck {
 
   private DeploymentCheck(Path folder) {
     this.folder = folder;
-    this.overlay = code(folder.resolve(OVERLAY));
+    this.overlay = withoutHashComments(folder.resolve(OVERLAY));
   }
 
   static List<Finding> check(Path folder, Consumer<Finding> warnings) {
@@ -58,7 +58,7 @@ final class DeploymentCheck {
     }
     Path settings = folder.resolve("topic.properties");
     if (overlay.contains("components/scale-")
-        && has(code(settings), "^(topic|subscription)\\.name(?!=\\S)")) {
+        && has(withoutHashComments(settings), "^(topic|subscription)\\.name(?!=\\S)")) {
       mistakes.add(
           finding(
               settings,
@@ -93,7 +93,9 @@ final class DeploymentCheck {
             .toList();
     boolean isListed = deployDirs.isEmpty();
     for (Path deploy : deployDirs) {
-      if (has(code(deploy.resolve(OVERLAY)), Pattern.quote(from(deploy)) + "/?(?![\\w/.-])")) {
+      if (has(
+          withoutHashComments(deploy.resolve(OVERLAY)),
+          Pattern.quote(pathFrom(deploy)) + "/?(?![\\w/.-])")) {
         isListed = true;
         checkTerraform(deploy.resolve("main.tf"), name, warnings);
       }
@@ -104,13 +106,13 @@ final class DeploymentCheck {
               folder.resolve(OVERLAY),
               "This folder is not deployed",
               "Add %s to the resources of %s, or delete this file."
-                  .formatted(from(deployDirs.get(0)), deployDirs.get(0).resolve(OVERLAY))));
+                  .formatted(pathFrom(deployDirs.get(0)), deployDirs.get(0).resolve(OVERLAY))));
     }
   }
 
   /** Only warns, because Terraform may compute its inputs. */
   private void checkTerraform(Path file, String name, Consumer<Finding> warnings) {
-    String terraform = code(file);
+    String terraform = withoutHashComments(file);
     String entry = "(?<![\\w-])\"?" + Pattern.quote(name) + "\"? *= *\\{";
     String subscription = TopicSettings.read(folder, Map.of()).getProperty("subscription.name");
     boolean hasAccount = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
@@ -146,7 +148,7 @@ final class DeploymentCheck {
     return overlay.contains("components/reconcile");
   }
 
-  private String from(Path deploy) {
+  private String pathFrom(Path deploy) {
     return deploy.relativize(Folders.absolute(folder)).toString().replace('\\', '/');
   }
 
@@ -154,8 +156,8 @@ final class DeploymentCheck {
     return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
   }
 
-  /** A file without its comments. It is empty if it does not exist. */
-  private static String code(Path file) {
+  /** Returns an empty string if the file does not exist. */
+  private static String withoutHashComments(Path file) {
     return Files.isRegularFile(file) ? TopicFile.read(file).replaceAll("#.*", "") : "";
   }
 

@@ -24,7 +24,7 @@ record Environment(Path dir) {
 
   static List<Environment> in(Path project) {
     return Folders.list(project, "deploy*").stream()
-        .filter(dir -> code(dir.resolve(Kustomization.FILE)).contains("k8s/environment"))
+        .filter(dir -> withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment"))
         .map(dir -> new Environment(dir.normalize()))
         .toList();
   }
@@ -75,8 +75,8 @@ record Environment(Path dir) {
     return setting.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
   }
 
-  /** A file without its comments. It is empty if it does not exist. */
-  static String code(Path file) {
+  /** Returns an empty string if the file does not exist. */
+  static String withoutComments(Path file) {
     return Files.isRegularFile(file)
         ? TopicFile.read(file).replaceAll("#.*|(?m)(?<!\\S)//.*", "")
         : "";

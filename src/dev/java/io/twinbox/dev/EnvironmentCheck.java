@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import static io.twinbox.dev.Environment.code;
+import static io.twinbox.dev.Environment.withoutComments;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -27,7 +27,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 /** Finds where one environment of a project would use what belongs to another. */
 final class EnvironmentCheck {
 
-  private static final String OWN = "Give each environment its own (docs/staging.md).";
+  private static final String SHARING_REMEDY = "Give each environment its own (docs/staging.md).";
 
   /** Both environments of a pair may find the same. */
   private final Set<Finding> warnings = new LinkedHashSet<>();
@@ -76,10 +76,10 @@ final class EnvironmentCheck {
   private void findOverlays(Path dir, List<Environment> all, int depth) {
     Path file = dir.resolve(Kustomization.FILE);
     for (Environment base : all) {
-      if (find("[\\w./-]+", code(file)).stream()
+      if (find("[\\w./-]+", withoutComments(file)).stream()
               .map(path -> Folders.absolute(dir.resolve(path)))
               .anyMatch(Folders.absolute(base.dir())::equals)
-          && (code(file).contains(Environment.PROJECT)
+          && (withoutComments(file).contains(Environment.PROJECT)
               || !new Environment(dir).googleProject().isEmpty())) {
         warn(
             file,
@@ -99,7 +99,7 @@ final class EnvironmentCheck {
     Map<String, String> variables = one.variables();
     Path file = one.dir().resolve(Environment.SETTINGS);
     if (Files.exists(file)
-        && !code(one.dir().resolve(Kustomization.FILE)).contains(Environment.SETTINGS)) {
+        && !withoutComments(one.dir().resolve(Kustomization.FILE)).contains(Environment.SETTINGS)) {
       warn(
           one.dir().resolve(Kustomization.FILE),
           "envs",
@@ -150,10 +150,10 @@ final class EnvironmentCheck {
   /** Such a job does not get the variables of the pods. */
   private void checkCloudRun(Environment one, Destination used) {
     for (Path job : Folders.list(one.dir(), "*.y*ml")) {
-      if (code(job).contains("run.googleapis.com")
-          && code(job).contains("name: " + Folders.name(used.folder()) + "-produce")
+      if (withoutComments(job).contains("run.googleapis.com")
+          && withoutComments(job).contains("name: " + Folders.name(used.folder()) + "-produce")
           && !used.value().contains("://")
-          && !code(job).contains(used.variable())) {
+          && !withoutComments(job).contains(used.variable())) {
         warn(job, "env:", "This job does not set " + used.variable(), "Add it to env.");
       }
     }
@@ -162,7 +162,8 @@ final class EnvironmentCheck {
   /** Finds addresses and Google projects that no environment can change. */
   private void findFixedNames(Path folder) {
     for (Path route : Folders.list(folder, "*.camel.yaml")) {
-      for (String step : find("\\b(uri|toD?|constant):.*\\bhttps?:(//)?[\\w\\[]", code(route))) {
+      for (String step :
+          find("\\b(uri|toD?|constant):.*\\bhttps?:(//)?[\\w\\[]", withoutComments(route))) {
         warn(route, step, "Every environment calls this address", "Use {{provider.url}}.");
       }
     }
@@ -208,8 +209,12 @@ final class EnvironmentCheck {
     one.folders().forEach(folder -> files.add(folder.resolve("topic.properties")));
     for (Path file : files) {
       String id = "(?<![\\w-]|pkg\\.dev/|gcr\\.io/)" + Pattern.quote(project) + "(?![\\w-]).*";
-      for (String use : find(id, code(file))) {
-        warn(file, use, "%s uses %s, the Google project of %s".formatted(one, project, other), OWN);
+      for (String use : find(id, withoutComments(file))) {
+        warn(
+            file,
+            use,
+            "%s uses %s, the Google project of %s".formatted(one, project, other),
+            SHARING_REMEDY);
       }
     }
   }
@@ -225,7 +230,7 @@ final class EnvironmentCheck {
             one.dir().resolve("environment.properties"),
             name,
             "%s has the same %s as %s".formatted(one, name, other),
-            OWN);
+            SHARING_REMEDY);
       }
     }
     if (!Collections.disjoint(states(one), states(other))) {
@@ -234,7 +239,7 @@ final class EnvironmentCheck {
           "backend",
           "%s has the same Terraform state as %s, whose resources it would replace"
               .formatted(one, other),
-          OWN);
+          SHARING_REMEDY);
     }
     // These may be right: Stripe has one address for tests and real payments.
     Set<String> shared =
@@ -253,7 +258,8 @@ final class EnvironmentCheck {
   private static List<String> states(Environment one) {
     List<String> states =
         new ArrayList<>(
-            find("\"lineage\": *\"[^\"]+", code(one.dir().resolve("terraform.tfstate"))));
+            find(
+                "\"lineage\": *\"[^\"]+", withoutComments(one.dir().resolve("terraform.tfstate"))));
     for (String backend :
         find("\\b(backend *\"(?!local)\\w+\"|workspaces) *\\{[^}]*", terraform(one))) {
       states.add(
@@ -268,7 +274,7 @@ final class EnvironmentCheck {
 
   private static String terraform(Environment one) {
     return Folders.list(one.dir(), "*.tf").stream()
-        .map(Environment::code)
+        .map(Environment::withoutComments)
         .collect(Collectors.joining("\n"));
   }
 
@@ -284,7 +290,7 @@ final class EnvironmentCheck {
    * @param at a text in the line to report
    */
   private void warn(Path file, String at, String problem, String remedy) {
-    String text = code(file);
+    String text = withoutComments(file);
     int line = Finding.line(text, text.indexOf(at));
     warnings.add(new Finding(file.normalize().toString(), line, problem, remedy));
   }

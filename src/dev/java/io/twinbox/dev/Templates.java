@@ -34,7 +34,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
           .formatted(CamelContext.class.getPackage().getImplementationVersion());
 
   /** A service account has 30 characters, of which -maintain takes 9. */
-  private static final int LONGEST_PREFIX = 21;
+  private static final int MAX_PREFIX_LENGTH = 21;
 
   Templates {
     // Pub/Sub allows more, but these are also parts of the names of Google's service accounts.
@@ -141,9 +141,9 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
 
   /** Begins the names of a consumer's workloads and accounts. */
   private static String prefix(String name) {
-    return name.length() <= LONGEST_PREFIX
+    return name.length() <= MAX_PREFIX_LENGTH
         ? name
-        : "%s%04x".formatted(name.substring(0, LONGEST_PREFIX - 4), name.hashCode() & 0xffff);
+        : "%s%04x".formatted(name.substring(0, MAX_PREFIX_LENGTH - 4), name.hashCode() & 0xffff);
   }
 
   private static String sqlName(String name) {

@@ -26,7 +26,7 @@ public final class Backends implements AutoCloseable {
 
   public static final String PROJECT = "local";
 
-  private static final double DELIVERED_TWICE = 0.05;
+  private static final double DUPLICATE_RATE = 0.05;
 
   /** Null if the database is on the team's development server. */
   public final LocalPostgres postgres;
@@ -52,7 +52,7 @@ public final class Backends implements AutoCloseable {
     jdbc =
         new JdbcTemplate(
             new DriverManagerDataSource(url(), LocalPostgres.USER, LocalPostgres.PASSWORD));
-    pubSub.faults().redeliverAcknowledged(DELIVERED_TWICE, 1);
+    pubSub.faults().redeliverAcknowledged(DUPLICATE_RATE, 1);
   }
 
   /** Creates the tables, topics and subscriptions. */

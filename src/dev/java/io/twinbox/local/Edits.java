@@ -14,7 +14,7 @@ import java.util.Set;
 final class Edits {
 
   /** What has been stored or published may not fit these files any more. */
-  private static final String DEFINE_DATA =
+  private static final String DATA_FILES =
       "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
 
   private static final String READ_AT_START = ".+\\.((operation|metric)\\.sql|jar)";
@@ -31,11 +31,11 @@ final class Edits {
   Edits(List<Path> roots) {
     changes = new Changes(roots);
     this.roots = roots;
-    noteTables();
+    trackTableFiles();
   }
 
   /** Keeps those that are gone, too. */
-  private void noteTables() {
+  private void trackTableFiles() {
     Folders.in(roots).forEach(dir -> tables.addAll(Includes.ofTables(dir)));
   }
 
@@ -48,12 +48,12 @@ final class Edits {
     Edit edit = null;
     List<Change> polled = changes.poll();
     if (!polled.isEmpty()) {
-      noteTables();
+      trackTableFiles();
     }
     for (Change change : polled) {
       Path file = change.file();
       String name = Folders.name(file);
-      if (name.matches(DEFINE_DATA)
+      if (name.matches(DATA_FILES)
           || tables.contains(file)
           || name.equals("handle.camel.yaml") && !change.isEdit()) {
         return new Edit(file, true);

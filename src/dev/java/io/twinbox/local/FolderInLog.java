@@ -15,7 +15,7 @@ final class FolderInLog extends ClassicConverter {
   private static final ThreadLocal<String> NAME = new InheritableThreadLocal<>();
 
   /** These work for all folders, whichever has started them. */
-  private static final Pattern SHARED = Pattern.compile("(grpc|Gax|ForkJoinPool|http-).*");
+  private static final Pattern SHARED_THREADS = Pattern.compile("(grpc|Gax|ForkJoinPool|http-).*");
 
   static {
     PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put("folder", FolderInLog::new);
@@ -33,7 +33,7 @@ final class FolderInLog extends ClassicConverter {
   @Override
   public String convert(ILoggingEvent line) {
     String name = NAME.get();
-    return name == null || name.isEmpty() || SHARED.matcher(line.getThreadName()).matches()
+    return name == null || name.isEmpty() || SHARED_THREADS.matcher(line.getThreadName()).matches()
         ? ""
         : "[" + name + "] ";
   }

@@ -30,7 +30,7 @@ public final class ProjectRun implements AutoCloseable {
   /** PostgreSQL's port, unless it is taken. */
   public static final int PORT = 28432;
 
-  private static final Duration LIMIT_OF_ONCE = Duration.ofMinutes(5);
+  private static final Duration ONCE_TIMEOUT = Duration.ofMinutes(5);
 
   /** What a run does besides running the project. */
   public interface Guide {
@@ -60,8 +60,8 @@ public final class ProjectRun implements AutoCloseable {
   private Backends backends;
   private Twinboxes twinboxes;
   private Progress progress;
-  private boolean hasGuided;
-  private boolean isRight;
+  private boolean guideShown;
+  private boolean effectIsCorrect;
   private boolean isClosed;
 
   /**
@@ -73,13 +73,13 @@ public final class ProjectRun implements AutoCloseable {
     this.roots = roots;
     this.arguments = new HashMap<>(arguments);
     this.arguments.putIfAbsent(
-        "server.port", String.valueOf(runRecord.isFirst() ? ifFree(8080) : 0));
+        "server.port", String.valueOf(runRecord.isFirst() ? portIfFree(8080) : 0));
     this.port = runRecord.isFirst() ? port : 0;
     this.guide = guide;
     this.out = out;
   }
 
-  private static int ifFree(int port) {
+  private static int portIfFree(int port) {
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {
@@ -100,19 +100,19 @@ public final class ProjectRun implements AutoCloseable {
     if (!start(true)) {
       return 1;
     }
-    long end = System.nanoTime() + LIMIT_OF_ONCE.toNanos();
+    long end = System.nanoTime() + ONCE_TIMEOUT.toNanos();
     while (!once || System.nanoTime() - end < 0) {
       if (update() && once) {
-        return isRight && !progress.hasProblems() ? 0 : 1;
+        return effectIsCorrect && !progress.hasProblems() ? 0 : 1;
       }
       TimeUnit.SECONDS.sleep(1);
-      follow(edits);
+      restartIfEdited(edits);
     }
-    out.printf("Events are still moving after %d minutes.%n", LIMIT_OF_ONCE.toMinutes());
+    out.printf("Events are still moving after %d minutes.%n", ONCE_TIMEOUT.toMinutes());
     return 1;
   }
 
-  synchronized void follow(Edits edits) {
+  synchronized void restartIfEdited(Edits edits) {
     Edit edit = edits.next(progress != null);
     if (edit != null && !isClosed) {
       out.printf(
@@ -167,11 +167,11 @@ public final class ProjectRun implements AutoCloseable {
     }
     out.printf(
         "Starting PostgreSQL, Pub/Sub%s and Twinbox ...%n", needsBigQuery ? ", BigQuery" : "");
-    backends = new Backends(ifFree(port), guide.devServer(), needsBigQuery);
+    backends = new Backends(portIfFree(port), guide.devServer(), needsBigQuery);
     port = backends.postgres == null ? 0 : backends.postgres.port();
     backends.prepare(folders, note -> out.println("note: " + note));
     guide.fill(backends);
-    announce(backends.url());
+    recordRun(backends.url());
     if (needsBigQuery && backends.bigQuery.tables().isEmpty()) {
       out.println("No query runs, because no DATASET.TABLE.schema.json describes a table.");
     }
@@ -220,9 +220,9 @@ public final class ProjectRun implements AutoCloseable {
       // The user may be trying what an outage does. Twinbox reports it.
       return false;
     }
-    if (!hasGuided) {
-      hasGuided = true;
-      isRight = guide.atRest(backends, console());
+    if (!guideShown) {
+      guideShown = true;
+      effectIsCorrect = guide.atRest(backends, console());
       progress.interrupt();
     }
     return true;
@@ -232,13 +232,13 @@ public final class ProjectRun implements AutoCloseable {
     return backends;
   }
 
-  private void announce(String database) {
+  private void recordRun(String database) {
     runRecord.write(RunRecord.Run.of(roots, Path.of("."), database));
   }
 
   private void stop(boolean withBackends) {
     if (withBackends) {
-      announce(null);
+      recordRun(null);
     }
     progress = null;
     if (twinboxes != null) {

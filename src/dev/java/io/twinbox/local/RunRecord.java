@@ -50,7 +50,7 @@ public final class RunRecord implements AutoCloseable {
       return roots.stream().anyMatch(Folders.real(dir)::startsWith);
     }
 
-    boolean isOfProjectOf(Path dir) {
+    boolean sharesProjectWith(Path dir) {
       return Folders.project(dir)
           .map(project -> projects.contains(Folders.real(project).toString()))
           .orElseGet(() -> contains(dir));
@@ -132,7 +132,7 @@ public final class RunRecord implements AutoCloseable {
    */
   public static String database(Path records, Path dir) {
     List<Run> all = running(records);
-    List<Run> runs = all.stream().filter(run -> run.isOfProjectOf(dir)).toList();
+    List<Run> runs = all.stream().filter(run -> run.sharesProjectWith(dir)).toList();
     if (runs.isEmpty()) {
       runs = all.stream().filter(run -> run.wasStartedAbove(dir)).toList();
     } else if (runs.stream().anyMatch(run -> run.contains(dir))) {

@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class Twinboxes implements AutoCloseable {
 
   /** They win over a folder's settings, and the command line wins over them. */
-  private static final Map<String, String> LOCAL =
+  private static final Map<String, String> LOCAL_SETTINGS =
       Map.ofEntries(
           Map.entry("twinbox.produce.interval", "1s"),
           Map.entry("twinbox.reload", "true"),
@@ -53,7 +53,7 @@ final class Twinboxes implements AutoCloseable {
     if (routes.isEmpty()) {
       return routes;
     }
-    Map<String, String> settings = new HashMap<>(LOCAL);
+    Map<String, String> settings = new HashMap<>(LOCAL_SETTINGS);
     settings.put("provider.url", backends.provider.url());
     settings.put("camel.main.name", Folders.name(folder.dir()));
     settings.putAll(arguments);

@@ -34,7 +34,7 @@ import org.springframework.validation.beanvalidation.SpringValidatorAdapter;
 /** Finds values that a process would reject at start-up, by binding them as it does. */
 public final class BindingCheck {
 
-  private static final Map<Class<?>, String> EXPECTED =
+  private static final Map<Class<?>, String> TYPE_DESCRIPTIONS =
       Map.of(
           int.class, "a whole number",
           long.class, "a whole number",
@@ -46,11 +46,11 @@ public final class BindingCheck {
       new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator());
 
   /** The classes that hold settings, each with the prefix of its settings. */
-  private static final Map<Class<?>, String> HOLDERS = holders();
+  private static final Map<Class<?>, String> SETTINGS_CLASSES = findSettingsClasses();
 
   private BindingCheck() {}
 
-  private static Map<Class<?>, String> holders() {
+  private static Map<Class<?>, String> findSettingsClasses() {
     Map<Class<?>, String> holders = new LinkedHashMap<>();
     // docs/configure.md says when to change one of these.
     holders.put(HikariConfig.class, "spring.datasource.hikari");
@@ -65,7 +65,7 @@ public final class BindingCheck {
 
   public static List<Finding> check(Environment environment) {
     List<Finding> findings = new ArrayList<>();
-    HOLDERS.forEach((holder, prefix) -> check(prefix, holder, environment, findings));
+    SETTINGS_CLASSES.forEach((holder, prefix) -> check(prefix, holder, environment, findings));
     return findings;
   }
 
@@ -90,7 +90,7 @@ public final class BindingCheck {
   private static Finding unreadable(String topicDir, BindException failure) {
     String expected =
         failure.getCause() instanceof ConversionFailedException conversion
-            ? EXPECTED.get(conversion.getTargetType().getType())
+            ? TYPE_DESCRIPTIONS.get(conversion.getTargetType().getType())
             : null;
     return at(
         topicDir,

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  */
 final class HiddenCharacterCheck {
 
-  private static final Set<String> IDENTITIES =
+  private static final Set<String> NAME_SETTINGS =
       Set.of("topic.name", "subscription.name", "twinbox.source", "twinbox.consumer");
 
   /** The other settings that are free text. Numbers and durations are checked by their types. */
-  private static final Set<String> TEXTS =
+  private static final Set<String> TEXT_SETTINGS =
       Set.of(
           "google.cloud.project",
           "pubsub.emulator.host",
@@ -38,7 +38,7 @@ final class HiddenCharacterCheck {
   private HiddenCharacterCheck() {}
 
   static Set<String> names() {
-    return Stream.of(IDENTITIES, TEXTS).flatMap(Set::stream).collect(Collectors.toSet());
+    return Stream.of(NAME_SETTINGS, TEXT_SETTINGS).flatMap(Set::stream).collect(Collectors.toSet());
   }
 
   /**
@@ -62,7 +62,7 @@ final class HiddenCharacterCheck {
             file,
             line,
             name + " " + problem,
-            IDENTITIES.contains(name) && !isPath(name, written)
+            NAME_SETTINGS.contains(name) && !isPath(name, written)
                 ? "If events are stored under this name, keep it exactly: `%s`. Otherwise write `%s`."
                     .formatted(setting(name, old), correct)
                 : "Write `%s`.".formatted(correct)));
@@ -78,7 +78,7 @@ final class HiddenCharacterCheck {
     return Optional.of(
         new Finding(
             SettingNames.variable(name) + " " + problem,
-            IDENTITIES.contains(name) && !isPath(name, value)
+            NAME_SETTINGS.contains(name) && !isPath(name, value)
                 ? "If events are stored under this name, keep it exactly: write `%s` in topic.properties and remove the variable. Otherwise: %s"
                     .formatted(setting(name, value), correct)
                 : correct));

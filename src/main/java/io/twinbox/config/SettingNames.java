@@ -83,7 +83,7 @@ final class SettingNames {
     String letters = letters(variable);
     String nearest = nearest(letters);
     return REMOVED.containsKey(letters)
-        || isMisplaced(letters, nearest)
+        || hasWrongPrefix(letters, nearest)
         || 3 * distance(letters, nearest) <= nearest.replaceFirst("^twinbox", "").length();
   }
 
@@ -91,13 +91,13 @@ final class SettingNames {
     return KNOWN.keySet().stream()
         .min(
             Comparator.<String>comparingInt(
-                    known -> isMisplaced(letters, known) ? 0 : distance(letters, known))
+                    known -> hasWrongPrefix(letters, known) ? 0 : distance(letters, known))
                 .thenComparing(Comparator.naturalOrder()))
         .orElseThrow();
   }
 
   /** Such as TWINBOX_TOPIC_NAME for TOPIC_NAME, or TWINBOX_CONCURRENCY without its CONSUME. */
-  private static boolean isMisplaced(String letters, String known) {
+  private static boolean hasWrongPrefix(String letters, String known) {
     return letters.equals(
         "twinbox" + letters(KNOWN.get(known).replaceFirst("^twinbox\\.\\w+\\.", "")));
   }

@@ -19,7 +19,7 @@ public class ClaimSize {
   private static final int MAX_EVENTS = 2_000;
 
   /** A little less than {@code read-events.sql} reads, because sizes vary. */
-  private static final long BYTES = 8_000_000;
+  private static final long TARGET_BYTES = 8_000_000;
 
   private final Map<String, Integer> byRoute = new ConcurrentHashMap<>();
 
@@ -30,7 +30,7 @@ public class ClaimSize {
   /** Called with the events that were just read. */
   public void adjust(List<Event> events, Exchange exchange) {
     long bytes = events.stream().mapToLong(event -> event.message().getSerializedSize()).sum();
-    long fitting = BYTES * events.size() / bytes;
+    long fitting = TARGET_BYTES * events.size() / bytes;
     byRoute.put(exchange.getFromRouteId(), (int) Math.max(1, Math.min(fitting, MAX_EVENTS)));
   }
 }

@@ -17,19 +17,19 @@ final class PollSchedule {
   private static final long MAX_WAIT_AFTER_SLOW_CLAIM = 2_000;
 
   /** While events flow, this much of a claim's time is taken for the network's. */
-  private static final long QUICK_CLAIM = 10;
+  private static final long NETWORK_ALLOWANCE = 10;
 
   private final long interval;
   private long lastEventAt;
-  private long betweenEvents;
-  private long afterSlowClaim;
+  private long timeBetweenEvents;
+  private long slowClaimBackoff;
   private long wait;
   private long nextClaimAt;
 
   PollSchedule(long interval, long now) {
     this.interval = interval;
     this.lastEventAt = now;
-    this.betweenEvents = 2 * interval;
+    this.timeBetweenEvents = 2 * interval;
     this.nextClaimAt = now;
   }
 
@@ -43,16 +43,16 @@ final class PollSchedule {
   }
 
   synchronized void foundEvents(long now) {
-    betweenEvents = (betweenEvents + Math.min(now - lastEventAt, 4 * interval)) / 2;
+    timeBetweenEvents = (timeBetweenEvents + Math.min(now - lastEventAt, 4 * interval)) / 2;
     lastEventAt = now;
   }
 
   synchronized void foundNothing(long now, long claimTime) {
-    long expected = Math.min(Math.max(betweenEvents, now - lastEventAt) / 2, interval);
-    long tooLong = expected < interval ? claimTime - QUICK_CLAIM : claimTime;
+    long expected = Math.min(Math.max(timeBetweenEvents, now - lastEventAt) / 2, interval);
+    long tooLong = expected < interval ? claimTime - NETWORK_ALLOWANCE : claimTime;
     long wanted = Math.min(20 * tooLong, MAX_WAIT_AFTER_SLOW_CLAIM);
-    afterSlowClaim = Math.max(MIN_WAIT, Math.min(wanted, 2 * afterSlowClaim));
-    waitFor(now, Math.max(expected, afterSlowClaim));
+    slowClaimBackoff = Math.max(MIN_WAIT, Math.min(wanted, 2 * slowClaimBackoff));
+    waitFor(now, Math.max(expected, slowClaimBackoff));
   }
 
   synchronized void waitFor(long now, long millis) {

@@ -23,13 +23,13 @@ public final class Changes {
 
   public Changes(List<Path> roots) {
     this.roots = roots;
-    reported = times();
+    reported = modificationTimes();
     lastSeen = reported;
   }
 
   /** Returns the new changes, once two polls agree: an editor may empty a file before it writes. */
   public List<Change> poll() {
-    Map<Path, Long> now = times();
+    Map<Path, Long> now = modificationTimes();
     boolean isComplete = now.equals(lastSeen);
     lastSeen = now;
     if (!isComplete) {
@@ -45,7 +45,7 @@ public final class Changes {
         .toList();
   }
 
-  private Map<Path, Long> times() {
+  private Map<Path, Long> modificationTimes() {
     return Folders.in(roots).stream()
         .flatMap(
             dir ->

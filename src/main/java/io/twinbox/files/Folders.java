@@ -23,7 +23,7 @@ public final class Folders {
   private static final String TOPICS = "topics";
 
   /** The locks of Emacs, and what macOS puts beside each file on other systems' disks. */
-  private static final Pattern BESIDE_A_FILE = Pattern.compile("\\.[#_].*");
+  private static final Pattern SIDECAR_FILE = Pattern.compile("\\.[#_].*");
 
   private static final String OWN_FILES =
       "{topic.properties,query.sql,*.camel.y*ml,*.operation.sql,*.metric.sql}";
@@ -71,7 +71,7 @@ public final class Folders {
 
   /** Returns the nearest folder that has topics: this one or one above, in the same repository. */
   public static Optional<Path> project(Path dir) {
-    return withTopics(absolute(dir)).or(() -> withTopics(real(dir)));
+    return nearestWithTopics(absolute(dir)).or(() -> nearestWithTopics(real(dir)));
   }
 
   /** Also true in and right above a topic or a consumer that is not in a folder topics. */
@@ -81,12 +81,12 @@ public final class Folders {
         || list(dir, "[!.]*").stream().anyMatch(Folders::hasOwnFiles);
   }
 
-  private static Optional<Path> withTopics(Path dir) {
+  private static Optional<Path> nearestWithTopics(Path dir) {
     if (list(dir.resolve(TOPICS), "[!.]*").stream()
         .anyMatch(topic -> hasOwnFiles(topic) || !in(List.of(topic)).isEmpty())) {
       return Optional.of(dir);
     }
-    return isTop(dir) ? Optional.empty() : withTopics(dir.getParent());
+    return isRepositoryRoot(dir) ? Optional.empty() : nearestWithTopics(dir.getParent());
   }
 
   public static boolean hasHandler(Path dir) {
@@ -140,7 +140,7 @@ public final class Folders {
    * above it, up to the top of the Git repository.
    */
   public static List<Path> tables(Path dir) {
-    List<Path> files = new ArrayList<>(isTop(dir) ? List.of() : tables(above(dir)));
+    List<Path> files = new ArrayList<>(isRepositoryRoot(dir) ? List.of() : tables(above(dir)));
     if (Files.exists(dir.resolve(TABLES))) {
       files.add(dir.resolve(TABLES));
     }
@@ -154,10 +154,10 @@ public final class Folders {
       return List.of();
     }
     List<Path> jars = list(dir.resolve("lib"), "[!.]*.jar");
-    return jars.isEmpty() && !isTop(dir) ? jars(above(dir)) : jars;
+    return jars.isEmpty() && !isRepositoryRoot(dir) ? jars(above(dir)) : jars;
   }
 
-  private static boolean isTop(Path dir) {
+  private static boolean isRepositoryRoot(Path dir) {
     return absolute(dir).getParent() == null || Files.exists(dir.resolve(".git"));
   }
 
@@ -168,7 +168,7 @@ public final class Folders {
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(dir, glob)) {
       return StreamSupport.stream(files.spliterator(), false)
-          .filter(file -> !BESIDE_A_FILE.matcher(name(file)).matches())
+          .filter(file -> !SIDECAR_FILE.matcher(name(file)).matches())
           .sorted()
           .toList();
     } catch (IOException e) {

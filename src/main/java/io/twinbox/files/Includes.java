@@ -21,10 +21,10 @@ public final class Includes {
   private record Version(Path file, long modified, long size) {}
 
   /** A watcher asks ten times a second, and a dump can have megabytes. */
-  private static final LoadingCache<Version, List<Path>> NAMED =
+  private static final LoadingCache<Version, List<Path>> INCLUDE_CACHE =
       CacheBuilder.newBuilder()
           .maximumSize(1000)
-          .build(CacheLoader.from(version -> namedIn(version.file())));
+          .build(CacheLoader.from(version -> includedBy(version.file())));
 
   private Includes() {}
 
@@ -65,7 +65,8 @@ public final class Includes {
       return;
     }
     File file = script.toFile();
-    for (Path path : NAMED.getUnchecked(new Version(script, file.lastModified(), file.length()))) {
+    for (Path path :
+        INCLUDE_CACHE.getUnchecked(new Version(script, file.lastModified(), file.length()))) {
       if (Files.isDirectory(path)) {
         files(path).forEach(found::add);
       } else {
@@ -74,7 +75,7 @@ public final class Includes {
     }
   }
 
-  private static List<Path> namedIn(Path script) {
+  private static List<Path> includedBy(Path script) {
     try {
       return COMMAND
           .matcher(TopicFile.read(script))

@@ -39,7 +39,7 @@ public final class YamlLimits {
   /** Leaves errors of syntax to whoever loads the text. */
   public static void check(String file, String text) {
     if (text.codePointCount(0, text.length()) > MAX_CHARACTERS) {
-      throw tooMuch(file, 1, MAX_CHARACTERS, "characters", "Split it.");
+      throw limitExceeded(file, 1, MAX_CHARACTERS, "characters", "Split it.");
     }
     try {
       check(file, new Parse(LoadSettings.builder().build()).parseString(text));
@@ -74,16 +74,17 @@ public final class YamlLimits {
       }
       int line = event.getStartMark().map(Mark::getLine).orElse(0) + 1;
       if (open.size() > MAX_DEPTH) {
-        throw tooMuch(file, line, MAX_DEPTH, "levels of nesting", "Flatten it.");
+        throw limitExceeded(file, line, MAX_DEPTH, "levels of nesting", "Flatten it.");
       } else if (aliases > MAX_ALIASES) {
-        throw tooMuch(file, line, MAX_ALIASES, "aliases of lists and maps", "Split it.");
+        throw limitExceeded(file, line, MAX_ALIASES, "aliases of lists and maps", "Split it.");
       } else if (values > MAX_VALUES) {
-        throw tooMuch(file, line, MAX_VALUES, "values with its aliases expanded", "Use fewer.");
+        throw limitExceeded(
+            file, line, MAX_VALUES, "values with its aliases expanded", "Use fewer.");
       }
     }
   }
 
-  private static StartupException tooMuch(
+  private static StartupException limitExceeded(
       String file, int line, int limit, String what, String remedy) {
     return new StartupException(
         new Finding(file, line, "this file has more than %d %s".formatted(limit, what), remedy));

@@ -25,7 +25,7 @@ record Operand(int start, int end, Use use) {
   }
 
   /** Functions that return their argument, or a sum or an array of it. */
-  private static final Pattern TRANSPARENT =
+  private static final Pattern PASS_THROUGH_FUNCTIONS =
       Pattern.compile("coalesce|nullif|greatest|least|abs|sum|min|max|array(_append|_prepend)?");
 
   private static final Pattern TOKEN = Pattern.compile("\\w+|::|\\S");
@@ -49,7 +49,7 @@ record Operand(int start, int end, Use use) {
       isArgument = isName && around.matches("[(\\[,] [,)\\]]");
       if (around.matches("(then|else) (when|else|end)") || around.equals("( )") && !isName) {
         first = open;
-      } else if (isArgument && TRANSPARENT.matcher(function).matches()) {
+      } else if (isArgument && PASS_THROUGH_FUNCTIONS.matcher(function).matches()) {
         first = open - 1;
       } else {
         break;

@@ -47,10 +47,11 @@ public final class ParameterTypes {
    * A type to which integers can be added, but that converts to no number. So the error for storing
    * it names the type of the column.
    */
-  static final String FOREIGN = "inet";
+  static final String PROBE_TYPE = "inet";
 
   /** For those who read PostgreSQL's log. */
-  private static final String NOTE = "\n/* Twinbox is trying types of parameters; nothing runs */";
+  private static final String LOG_COMMENT =
+      "\n/* Twinbox is trying types of parameters; nothing runs */";
 
   private static final String BASE_TYPE = SqlResources.read("sql/consume/base-type.sql");
   private static final int FIRST_USER_OID = 10_000;
@@ -74,20 +75,20 @@ public final class ParameterTypes {
   private final SqlParameters statement;
   private final String jdbc;
   private final List<Operand> operands;
-  private final boolean divides;
+  private final boolean hasDivision;
   private final ServerErrorMessage untypedError;
   private final Description description;
   private final TableVersions tables;
   private final List<Map<String, Description>> alternatives = new ArrayList<>();
   private final Map<Integer, Boolean> storedAsInteger = new ConcurrentHashMap<>();
-  private final Map<Integer, List<Integer>> partners = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> linkedParameters = new ConcurrentHashMap<>();
 
   public ParameterTypes(SqlParameters statement, Connection database) throws SQLException {
     this.statement = statement;
     jdbc = statement.jdbc(parameter -> 1);
     operands = statement.all().stream().map(parameter -> Operand.of(statement, parameter)).toList();
     String code = statement.code();
-    divides = code.contains("/");
+    hasDivision = code.contains("/");
     Map<Integer, String> declared = new HashMap<>();
     for (Placeholder parameter : statement.all()) {
       if (TO_JSON.matcher(code.substring(0, parameter.start())).matches()
@@ -140,7 +141,7 @@ public final class ParameterTypes {
   }
 
   /** Whether a {@code numeric} parameter may be one only because the statement names no type. */
-  boolean isOpenNumber() {
+  boolean hasGuessedNumeric() {
     return description.declared().containsValue("numeric");
   }
 
@@ -150,7 +151,7 @@ public final class ParameterTypes {
 
   /** Whether the value may become part of a division, in which an integer loses the remainder. */
   boolean mayBeDivided(int i) {
-    return divides && use(i) != Use.COMPARED && use(i) != Use.ARGUMENT;
+    return hasDivision && use(i) != Use.COMPARED && use(i) != Use.ARGUMENT;
   }
 
   /** Whether the statement is also valid with this type. */
@@ -159,9 +160,9 @@ public final class ParameterTypes {
   }
 
   /** The other parameters that become numbers if this one does, as in {@code :#a >= :#b}. */
-  List<Integer> partners(Connection database, int i) throws SQLException {
+  List<Integer> linkedParameters(Connection database, int i) throws SQLException {
     List<String> types = alternative(database, i, "numeric").types();
-    return partners.computeIfAbsent(
+    return linkedParameters.computeIfAbsent(
         i,
         key ->
             IntStream.range(0, types == null ? 0 : types.size())
@@ -177,7 +178,7 @@ public final class ParameterTypes {
       Operand operand = operands.get(i);
       String probe =
           new StringBuilder(statement.sql())
-              .insert(operand.end(), " AS text) AS " + FOREIGN + "))")
+              .insert(operand.end(), " AS text) AS " + PROBE_TYPE + "))")
               .insert(operand.start(), "(CAST(CAST(")
               .toString();
       ServerErrorMessage error =
@@ -186,7 +187,10 @@ public final class ParameterTypes {
                   SqlParameters.of(probe, statement.mark()).jdbc(p -> 1),
                   description.declared())
               .error();
-      known = error != null && isAboutTarget(error) && namesInteger(database, error.getMessage());
+      known =
+          error != null
+              && isAboutTarget(error)
+              && mentionsIntegerType(database, error.getMessage());
       storedAsInteger.put(i, known);
     }
     return known;
@@ -195,7 +199,7 @@ public final class ParameterTypes {
   private boolean isAboutTarget(ServerErrorMessage error) {
     // A column of a subquery is subtracted from another column, as in `SET stock = stock - e.sold`.
     boolean subtracted =
-        error.getMessage().endsWith(" - " + FOREIGN)
+        error.getMessage().endsWith(" - " + PROBE_TYPE)
             && !LITERAL_MINUS.matcher(statement.code()).find();
     return subtracted
         || Set.of("42804", "42846").contains(error.getSQLState())
@@ -203,7 +207,8 @@ public final class ParameterTypes {
   }
 
   /** Whether an error names an integer type or a domain of one. */
-  private static boolean namesInteger(Connection database, String error) throws SQLException {
+  private static boolean mentionsIntegerType(Connection database, String error)
+      throws SQLException {
     try (PreparedStatement query =
         database.prepareStatement(
             """
@@ -222,7 +227,7 @@ public final class ParameterTypes {
     Description known = alternatives.get(i).get(type);
     if (known == null) {
       known = describe(database, jdbc, with(description.declared(), i, type));
-      if (type(i).equals("text") && !type.equals(FOREIGN) && use(i) != Use.COMPARED) {
+      if (type(i).equals("text") && !type.equals(PROBE_TYPE) && use(i) != Use.COMPARED) {
         // It may be a column of a subquery, which is compared with another.
         known = complete(database, known, List.of(type), new HashSet<>());
       }
@@ -245,13 +250,13 @@ public final class ParameterTypes {
       return given;
     }
     for (String type : UNDETERMINED.equals(error.getSQLState()) ? List.of("text") : candidates) {
-      for (int i : suspects(error)) {
+      for (int i : likelyCauses(error)) {
         Map<Integer, String> declared = with(given.declared(), i, type);
         if (given.declared().containsKey(i) || tried.size() >= MAX_TRIES || !tried.add(declared)) {
           continue;
         }
         Description next = describe(database, jdbc, declared);
-        if (!isSame(error, next.error())) {
+        if (!isSameError(error, next.error())) {
           next = complete(database, next, candidates, tried);
         }
         if (next.error() == null) {
@@ -262,14 +267,14 @@ public final class ParameterTypes {
     return given;
   }
 
-  private static boolean isSame(ServerErrorMessage error, ServerErrorMessage other) {
+  private static boolean isSameError(ServerErrorMessage error, ServerErrorMessage other) {
     return other != null
         && error.getPosition() == other.getPosition()
         && error.getMessage().equals(other.getMessage());
   }
 
   /** The parameters whose missing type may have caused an error, the likeliest first. */
-  private List<Integer> suspects(ServerErrorMessage error) {
+  private List<Integer> likelyCauses(ServerErrorMessage error) {
     Matcher number = PARAMETER.matcher(error.getMessage());
     if (UNDETERMINED.equals(error.getSQLState()) && number.find()) {
       return List.of(Integer.parseInt(number.group(1)) - 1);
@@ -303,14 +308,14 @@ public final class ParameterTypes {
       Connection database, String jdbc, Map<Integer, String> declared) throws SQLException {
     Savepoint before = database.getAutoCommit() ? null : database.setSavepoint();
     Description description;
-    try (PreparedStatement prepared = database.prepareStatement(jdbc + NOTE)) {
+    try (PreparedStatement prepared = database.prepareStatement(jdbc + LOG_COMMENT)) {
       for (Map.Entry<Integer, String> type : declared.entrySet()) {
         prepared.setNull(type.getKey() + 1, Types.OTHER, type.getValue());
       }
       ParameterMetaData parameters = prepared.getParameterMetaData();
       List<String> types = new ArrayList<>();
       for (int i = 1; i <= parameters.getParameterCount(); i++) {
-        types.add(base(database, parameters.getParameterTypeName(i)));
+        types.add(baseType(database, parameters.getParameterTypeName(i)));
       }
       description = new Description(declared, types, null);
     } catch (PSQLException e) {
@@ -328,7 +333,7 @@ public final class ParameterTypes {
     return description;
   }
 
-  private static String base(Connection database, String type) throws SQLException {
+  private static String baseType(Connection database, String type) throws SQLException {
     int oid = database.unwrap(BaseConnection.class).getTypeInfo().getPGType(type);
     if (oid >= 0 && oid < FIRST_USER_OID) {
       return type;

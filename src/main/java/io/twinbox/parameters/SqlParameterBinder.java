@@ -26,7 +26,7 @@ import org.w3c.dom.NodeList;
 public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy {
 
   /** How long types are used without asking whether a migration has changed them. */
-  private static final long TRUSTED_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Map<String, Parsed> statements =
       CacheBuilder.newBuilder().maximumSize(100).<String, Parsed>build().asMap();
@@ -82,11 +82,11 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   private record Known(ParameterTypes types, long checkedAt, AtomicBoolean renewing) {
 
     /** One thread is sent to check early. Otherwise all would stop to check at the same time. */
-    boolean isTrusted(long now) {
+    boolean isFresh(long now) {
       long age = now - checkedAt;
       return types.error() == null
-          && age < TRUSTED_NANOS
-          && (age < TRUSTED_NANOS * 3 / 4 || renewing.getAndSet(true));
+          && age < CACHE_TTL_NANOS
+          && (age < CACHE_TTL_NANOS * 3 / 4 || renewing.getAndSet(true));
     }
   }
 
@@ -168,10 +168,10 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     Parsed statement = parse(sql);
     Known known = statement.known;
     long now = nanoTime.getAsLong();
-    boolean isTrusted = known != null && known.isTrusted(now);
-    ParameterTypes types = isTrusted ? known.types : statement.currentTypes(database, now);
+    boolean isFresh = known != null && known.isFresh(now);
+    ParameterTypes types = isFresh ? known.types : statement.currentTypes(database, now);
     if (!new TypedValues(statement.parameters, types, values, database).bindTo(prepared)
-        && isTrusted) {
+        && isFresh) {
       types = statement.currentTypes(database, now);
       new TypedValues(statement.parameters, types, values, database).bindTo(prepared);
     }

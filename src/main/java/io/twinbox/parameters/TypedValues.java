@@ -107,7 +107,7 @@ record TypedValues(
     BitSet numbers = new BitSet();
     for (int i = 0; i < values.size(); i++) {
       if (types.type(i).equals("text") && hasOnlyNumbers(i)) {
-        List<Integer> partners = types.partners(database, i);
+        List<Integer> partners = types.linkedParameters(database, i);
         if (!partners.isEmpty() && partners.stream().allMatch(this::hasOnlyNumbers)) {
           numbers.set(i);
           partners.forEach(numbers::set);
@@ -159,22 +159,23 @@ record TypedValues(
       // Other objects come from a bean or an earlier statement, and have a type of their own.
       return value;
     }
-    return value instanceof Boolean ? other(i, type, value) : scalar(i, type, value);
+    return value instanceof Boolean ? convertOther(i, type, value) : scalar(i, type, value);
   }
 
   private Object scalar(int i, String type, Object value) throws SQLException {
     String text = value.toString();
     return switch (type) {
       case "int2", "int4", "int8" -> number(i, type, text);
-      case "numeric" -> types.isOpenNumber() ? number(i, "int8", text) : new Literal(text, type);
+      case "numeric" ->
+          types.hasGuessedNumeric() ? number(i, "int8", text) : new Literal(text, type);
       // PostgreSQL also infers these for functions such as round, which are exact for decimals.
       case "float4", "float8" -> new Literal(text, isNumber(value) ? "numeric" : type);
       case "date", "time", "timetz", "timestamp", "timestamptz" -> time(i, type, text);
       case "uuid", "bool" ->
-          value instanceof String ? new Literal(text, type) : other(i, type, value);
+          value instanceof String ? new Literal(text, type) : convertOther(i, type, value);
       // As a literal, a backslash would begin an escape.
       case "bytea" -> value;
-      default -> other(i, type, value);
+      default -> convertOther(i, type, value);
     };
   }
 
@@ -182,7 +183,7 @@ record TypedValues(
    * A value stays what it is where the statement accepts that too: in {@code tags || :#tag} a
    * string is an element and no array, and in {@code list -> :#n} a number is an index and no key.
    */
-  private Object other(int i, String type, Object value) throws SQLException {
+  private Object convertOther(int i, String type, Object value) throws SQLException {
     if (type.startsWith("_") && INTEGER_BITS.containsKey(type.substring(1)) && isNumber(value)) {
       return number(i, type.substring(1), value.toString());
     }
@@ -215,7 +216,7 @@ record TypedValues(
       // PostgreSQL says what is wrong with it, or reads it as NaN.
       return new Literal(text, types.type(i).startsWith("_") ? integer : types.type(i));
     }
-    String whole = whole(number, "int8");
+    String whole = asInteger(number, "int8");
     boolean scaled = types.use(i) == Use.SCALED;
     boolean decimal;
     if (whole == null) {
@@ -236,11 +237,11 @@ record TypedValues(
           "does not fit the integer that the statement needs",
           "To round it, write CAST(round(CAST(%s AS numeric)) AS int)");
     }
-    return new Literal(whole, whole(number, integer) == null ? "int8" : integer);
+    return new Literal(whole, asInteger(number, integer) == null ? "int8" : integer);
   }
 
   /** Returns null if the number has a fraction or is too large for the type. */
-  private static String whole(BigDecimal number, String type) {
+  private static String asInteger(BigDecimal number, String type) {
     BigDecimal digits = number.stripTrailingZeros();
     return digits.scale() <= 0
             && digits.scale() > -20
@@ -251,7 +252,7 @@ record TypedValues(
 
   /** A string with a time zone too many or too few is left to a CAST, if there is one. */
   private Object time(int i, String type, String text) throws SQLException {
-    if (!type.equals("time") && !type.equals("timetz") && !hasClearDate(text.strip())) {
+    if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
       throw rejected(
           i,
           "is not a date such as 2026-04-03, so day and month could be swapped",
@@ -271,7 +272,7 @@ record TypedValues(
             "Write CAST(%s AS timestamptz) AT TIME ZONE 'UTC'");
   }
 
-  private static boolean hasClearDate(String text) {
+  private static boolean hasUnambiguousDate(String text) {
     int digits = skipDigits(text, 0);
     return digits == 4 || digits == 8 || NAMED_MONTH.matcher(text).matches();
   }
@@ -312,7 +313,7 @@ record TypedValues(
       time(i, type.startsWith("timestamp") ? "date" : type, text);
     }
     BigDecimal number = INTEGER_BITS.containsKey(type) ? parse(value.toString()) : null;
-    String whole = number == null ? null : whole(number, type);
+    String whole = number == null ? null : asInteger(number, type);
     return whole != null ? whole : value.toString();
   }
 
@@ -322,7 +323,7 @@ record TypedValues(
         || type.equals(ParameterTypes.ANY)
         || type.equals("text")
             && types.accepts(database, i, "bytea")
-            && !types.accepts(database, i, ParameterTypes.FOREIGN);
+            && !types.accepts(database, i, ParameterTypes.PROBE_TYPE);
   }
 
   /** A string counts as a number only in plain decimal notation: 007 and 1e5 are ids. */

@@ -59,7 +59,7 @@ final class ValueSource {
     if (!name.startsWith("$")) {
       return body instanceof Map<?, ?> fields && fields.containsKey(name)
           ? fields.get(name)
-          : outsideBody(exchange, body);
+          : headerOrVariable(exchange, body);
     }
     if (root == null) {
       return evaluate(exchange, body);
@@ -98,7 +98,7 @@ final class ValueSource {
   }
 
   /** A header or a variable. An attribute must not stand in for a field that the payload has. */
-  private Object outsideBody(Exchange exchange, Object body) {
+  private Object headerOrVariable(Exchange exchange, Object body) {
     if (!SqlHelper.hasParameter(name, exchange, body)) {
       throw new IllegalArgumentException(
           "Cannot find key [%s] in the message's body or headers%s"

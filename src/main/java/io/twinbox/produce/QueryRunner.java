@@ -26,7 +26,7 @@ public final class QueryRunner {
           Pattern.DOTALL);
 
   /** BigQuery's errors for a query that would succeed over a shorter range. */
-  private static final Pattern TOO_MUCH =
+  private static final Pattern RANGE_TOO_LARGE =
       Pattern.compile("Response too large|Resources exceeded|(Job|Operation) timed out");
 
   private final BigQuery bigQuery;
@@ -102,7 +102,7 @@ public final class QueryRunner {
       return new LocalLimitException(line);
     }
     return new IllegalStateException(
-        TOO_MUCH.matcher(message).find()
+        RANGE_TOO_LARGE.matcher(message).find()
             ? "%s. %s".formatted(line.replaceFirst("\\.$", ""), readLess)
             : line);
   }

@@ -80,8 +80,8 @@ public final class QueryTables {
       this(outer, new HashSet<>(), new ArrayList<>());
     }
 
-    boolean knows(String alias) {
-      return aliases.contains(key(alias)) || (outer != null && outer.knows(alias));
+    boolean hasAlias(String alias) {
+      return aliases.contains(key(alias)) || (outer != null && outer.hasAlias(alias));
     }
   }
 
@@ -195,7 +195,7 @@ public final class QueryTables {
         alias = isTaken ? PREFIX + first.position() : "`" + name.table() + "`";
       }
       // After an alias, a path is that of an array.
-      if (!name.dataset().isEmpty() && (isOneWord || !scope.knows(root(path.group())))) {
+      if (!name.dataset().isEmpty() && (isOneWord || !scope.hasAlias(root(path.group())))) {
         Reference table = new Reference(name, first.position(), tokens.get(i).end(), alias);
         references.add(table);
         scope.tables.add(table);

@@ -134,7 +134,8 @@ final class QueryWarnings {
                 use ->
                     !(use.token().is("MAX")
                         && shareColumn(use.select().trace(use.token().inside()), filter.uses)))
-            .filter(use -> groupKeys(use).stream().noneMatch(group -> keepsWhole(filter, group)))
+            .filter(
+                use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
     // Such as the lines of each order that has changed.
     Set<String> summed =
@@ -155,7 +156,7 @@ final class QueryWarnings {
   }
 
   /** Whether all rows of a group pass the filter together. */
-  private static boolean keepsWhole(Condition filter, List<Use> group) {
+  private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
     if (!shareColumn(group, filter.uses)) {
       return false;
     }
@@ -234,7 +235,7 @@ final class QueryWarnings {
     values.removeIf(value -> has(value, CLOCK + "|LEAST|<=?"));
     if (conditions.stream().noneMatch(condition -> has(condition.uses, CLOCK))) {
       conditions.stream()
-          .filter(c -> has(c.uses, UNTIL) && meansNow(c, range, watermark))
+          .filter(c -> has(c.uses, UNTIL) && usesUntilAsNow(c, range, watermark))
           .forEach(c -> values.add(c.uses));
     }
     values.stream()
@@ -252,7 +253,7 @@ final class QueryWarnings {
   /**
    * @param range the conditions on @since
    */
-  private static boolean meansNow(Condition condition, List<Use> range, List<Use> watermark) {
+  private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {
     List<Use> uses = condition.uses;
     Set<String> columns = columns(uses);
     if (columns.isEmpty() || has(uses, SINCE)) {

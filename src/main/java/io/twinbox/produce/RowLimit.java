@@ -36,7 +36,7 @@ final class RowLimit {
   private final List<Limit> limits = new ArrayList<>();
 
   /** Null if the result itself has no LIMIT. */
-  private final Limit onResult;
+  private final Limit resultLimit;
 
   private final Instant start = Instant.now();
   private boolean arrivesInOrder = true;
@@ -48,13 +48,13 @@ final class RowLimit {
     this.sql = sql;
     Select query = Select.read(sql);
     Select result = query;
-    while (!hasNumber(result) && result.branches().size() == 1) {
+    while (!hasLiteralLimit(result) && result.branches().size() == 1) {
       result = result.branches().get(0);
     }
     Set<Select> suppliers = new HashSet<>();
     addSuppliers(query, query, suppliers);
     for (Select select : limited(query)) {
-      if (hasNumber(select)) {
+      if (hasLiteralLimit(select)) {
         limits.add(
             new Limit(
                 select.clause("LIMIT").get(0),
@@ -63,7 +63,7 @@ final class RowLimit {
                 isOrderedByWatermark(select, query)));
       }
     }
-    onResult = limits.stream().filter(Limit::isOnResult).findFirst().orElse(null);
+    resultLimit = limits.stream().filter(Limit::isOnResult).findFirst().orElse(null);
   }
 
   /** Collects the parts of a query whose rows become its events. */
@@ -123,7 +123,7 @@ final class RowLimit {
     return columns.isEmpty() && hasAnyColumn;
   }
 
-  private static boolean hasNumber(Select select) {
+  private static boolean hasLiteralLimit(Select select) {
     List<Token> limit = select.clause("LIMIT");
     return !limit.isEmpty()
         && limit.get(0).is("\\d{1,18}")
@@ -175,9 +175,11 @@ final class RowLimit {
   /** Returns the query to run. It asks for one more row than the LIMIT allows. */
   String query() {
     StringBuilder text = new StringBuilder(sql.toString());
-    if (onResult != null) {
+    if (resultLimit != null) {
       text.replace(
-          onResult.number.position(), onResult.number.end(), String.valueOf(onResult.rows() + 1));
+          resultLimit.number.position(),
+          resultLimit.number.end(),
+          String.valueOf(resultLimit.rows() + 1));
     }
     return text.toString();
   }
@@ -197,7 +199,7 @@ final class RowLimit {
       arrivesInOrder &= !watermark.isBefore(previous);
       previous = watermark;
       rows++;
-      if (onResult == null || rows <= onResult.rows()) {
+      if (resultLimit == null || rows <= resultLimit.rows()) {
         kept.add(row);
         newest = watermark.isAfter(newest) && !watermark.isAfter(start) ? watermark : newest;
       }

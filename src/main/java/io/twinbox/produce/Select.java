@@ -223,14 +223,14 @@ final class Select {
     private final Set<Column> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /** Each query is asked for a name once: a chain of self-joins would take exponential time. */
-    private final Map<Map.Entry<Select, String>, Boolean> asked = new HashMap<>();
+    private final Map<Map.Entry<Select, String>, Boolean> visited = new HashMap<>();
 
     /**
      * @param name * for all columns
      * @return whether the query computes it, rather than passing on a table's column
      */
     boolean column(Select select, String name) {
-      Boolean known = asked.get(Map.entry(select, name));
+      Boolean known = visited.get(Map.entry(select, name));
       if (known != null) {
         return known;
       }
@@ -254,7 +254,7 @@ final class Select {
           found |= value(select, column);
         }
       }
-      asked.put(Map.entry(select, name), found);
+      visited.put(Map.entry(select, name), found);
       return found;
     }
 

@@ -77,12 +77,12 @@ public class PubSubClients {
         .publishSettings()
         // It would mix ordering keys in a call, which Pub/Sub rejects.
         .setBatchingSettings(BatchingSettings.newBuilder().setIsEnabled(false).build())
-        .setRetrySettings(within(timeout));
-    settings.listTopicSubscriptionsSettings().setRetrySettings(within(timeout));
+        .setRetrySettings(retryFor(timeout));
+    settings.listTopicSubscriptionsSettings().setRetrySettings(retryFor(timeout));
     return TopicAdminClient.create(settings.build());
   }
 
-  private static RetrySettings within(Duration timeout) {
+  private static RetrySettings retryFor(Duration timeout) {
     return RetrySettings.newBuilder()
         .setInitialRetryDelayDuration(Duration.ofMillis(100))
         .setRetryDelayMultiplier(2)

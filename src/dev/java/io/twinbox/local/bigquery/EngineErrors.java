@@ -18,7 +18,7 @@ final class EngineErrors {
           + "|EXTERNAL_QUERY|EXTERNAL_OBJECT_TRANSFORM|GRAPH_EXPAND|DLP_\\w+";
 
   /** Errors, with what is then lacking. */
-  private static final List<Map.Entry<String, String>> LACKING =
+  private static final List<Map.Entry<String, String>> MISSING_FEATURES =
       List.of(
           Map.entry(
               "(?:Table-valued f|F)unction not found: (`?(?:"
@@ -54,7 +54,7 @@ final class EngineErrors {
   static ApiError explain(String message, Status.Code code, String sql) {
     Matcher at = POSITION.matcher(message);
     String position = at.find() ? at.group() : "";
-    String lacking = lacking(message.replace(position, ""), code, sql);
+    String lacking = missingFeature(message.replace(position, ""), code, sql);
     if (lacking != null) {
       return ApiError.invalidQuery(LocalLimitException.START + lacking + position);
     }
@@ -68,8 +68,8 @@ final class EngineErrors {
         : ApiError.invalidQuery(message);
   }
 
-  private static String lacking(String error, Status.Code code, String sql) {
-    for (Map.Entry<String, String> kind : LACKING) {
+  private static String missingFeature(String error, Status.Code code, String sql) {
+    for (Map.Entry<String, String> kind : MISSING_FEATURES) {
       Matcher found = Pattern.compile("(?is)" + kind.getKey()).matcher(error);
       if (found.matches()) {
         return "lacks " + kind.getValue().replace("$1", found.group(1).replace("`", ""));

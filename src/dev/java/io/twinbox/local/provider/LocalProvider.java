@@ -69,7 +69,7 @@ public final class LocalProvider implements AutoCloseable {
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final HttpServer server;
-  private volatile boolean holds;
+  private volatile boolean isHolding;
   private volatile BiFunction<Request, Answer, Duration> delay = (request, answer) -> Duration.ZERO;
   private volatile Function<Request, Answer> fault = request -> null;
   private volatile double lostAnswers;
@@ -107,7 +107,7 @@ public final class LocalProvider implements AutoCloseable {
       return;
     }
     Runnable reply = () -> reply(http, answer);
-    if (holds) {
+    if (isHolding) {
       held.add(reply);
     } else {
       CompletableFuture.delayedExecutor(
@@ -146,7 +146,8 @@ public final class LocalProvider implements AutoCloseable {
         number,
         amount -> {
           charges.add(amount);
-          refunds.paid("pi_" + number, amount, LocalStripe.form(request).get("payment_method"));
+          refunds.recordPayment(
+              "pi_" + number, amount, LocalStripe.form(request).get("payment_method"));
         });
   }
 
@@ -196,11 +197,11 @@ public final class LocalProvider implements AutoCloseable {
 
   /** Charges as always, but answers nobody until {@link #release}. */
   public void hold() {
-    holds = true;
+    isHolding = true;
   }
 
   public void release() {
-    holds = false;
+    isHolding = false;
     for (Runnable reply = held.poll(); reply != null; reply = held.poll()) {
       reply.run();
     }
@@ -230,7 +231,7 @@ public final class LocalProvider implements AutoCloseable {
   public Optional<String> summary() {
     List<String> parts = new ArrayList<>();
     if (!charges.isEmpty()) {
-      parts.add("charges %s, refunds %s".formatted(total(charges()), total(refunds.made())));
+      parts.add("charges %s, refunds %s".formatted(total(charges()), total(refunds.amounts())));
     }
     if (mails.count() > 0) {
       parts.add("mails %,d".formatted(mails.count()));

@@ -16,37 +16,37 @@ final class LocalRefunds {
   private static final Map<String, String> STATUS =
       Map.of("pm_card_pendingRefund", "pending", "pm_card_refundFail", "failed");
 
-  private final Map<String, BigDecimal> left = new HashMap<>();
+  private final Map<String, BigDecimal> refundable = new HashMap<>();
   private final Map<String, String> methods = new HashMap<>();
-  private final List<BigDecimal> made = new ArrayList<>();
+  private final List<BigDecimal> amounts = new ArrayList<>();
   private int lastRefund;
 
-  synchronized void paid(String paymentIntent, BigDecimal amount, String paymentMethod) {
-    left.put(paymentIntent, amount);
+  synchronized void recordPayment(String paymentIntent, BigDecimal amount, String paymentMethod) {
+    refundable.put(paymentIntent, amount);
     methods.put(paymentIntent, paymentMethod);
   }
 
   synchronized Answer refund(Map<String, String> form) {
     String payment = form.get("payment_intent");
-    if (!left.containsKey(payment)) {
+    if (!refundable.containsKey(payment)) {
       return LocalStripe.error(400, "invalid_request_error", "resource_missing");
     }
     BigDecimal amount =
         form.containsKey("amount")
             ? new BigDecimal(form.get("amount")).movePointLeft(2)
-            : left.get(payment);
-    if (amount.signum() == 0 || amount.compareTo(left.get(payment)) > 0) {
+            : refundable.get(payment);
+    if (amount.signum() == 0 || amount.compareTo(refundable.get(payment)) > 0) {
       return LocalStripe.error(
           400,
           "invalid_request_error",
-          left.get(payment).signum() == 0 ? "charge_already_refunded" : "amount_too_large");
+          refundable.get(payment).signum() == 0 ? "charge_already_refunded" : "amount_too_large");
     }
     String status = STATUS.getOrDefault(methods.get(payment), "succeeded");
     if (!status.equals("failed")) {
-      left.merge(payment, amount, BigDecimal::subtract);
+      refundable.merge(payment, amount, BigDecimal::subtract);
     }
     if (status.equals("succeeded")) {
-      made.add(amount);
+      amounts.add(amount);
     }
     return new Answer(
         200,
@@ -54,14 +54,14 @@ final class LocalRefunds {
             .formatted(++lastRefund, amount.movePointRight(2), payment, status));
   }
 
-  synchronized List<BigDecimal> made() {
-    return List.copyOf(made);
+  synchronized List<BigDecimal> amounts() {
+    return List.copyOf(amounts);
   }
 
   synchronized void clear() {
-    left.clear();
+    refundable.clear();
     methods.clear();
-    made.clear();
+    amounts.clear();
     lastRefund = 0;
   }
 }

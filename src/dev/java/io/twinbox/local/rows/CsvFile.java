@@ -62,7 +62,7 @@ final class CsvFile {
   private final Map<String, JsonNode> byName = new HashMap<>();
 
   /** The positions of the columns that the table does not have. */
-  private final Set<Integer> remarks = new HashSet<>();
+  private final Set<Integer> unknownColumns = new HashSet<>();
 
   private char separator;
   private int header;
@@ -72,11 +72,11 @@ final class CsvFile {
     this.notes = notes;
     this.lines = read(file).lines().toList();
     this.columns = columns;
-    columns.forEach(column -> byName.put(letters(column.path("name").asText()), column));
+    columns.forEach(column -> byName.put(normalize(column.path("name").asText()), column));
     QueryTables.PSEUDO_COLUMNS.forEach(
         (name, type) ->
             byName.putIfAbsent(
-                letters(name), JSON.createObjectNode().put("name", name).put("type", type)));
+                normalize(name), JSON.createObjectNode().put("name", name).put("type", type)));
   }
 
   private static String read(Path file) {
@@ -92,7 +92,7 @@ final class CsvFile {
   }
 
   /** "Order ID" is order_id. */
-  private static String letters(String name) {
+  private static String normalize(String name) {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]", "");
   }
 
@@ -206,7 +206,7 @@ final class CsvFile {
       for (char candidate : SEPARATORS) {
         long known =
             List.of(lines.get(i).split("[" + candidate + "]")).stream()
-                .filter(name -> byName.containsKey(letters(name)))
+                .filter(name -> byName.containsKey(normalize(name)))
                 .count();
         if (known > most) {
           most = known;
@@ -224,7 +224,7 @@ final class CsvFile {
   private List<JsonNode> readHeader(CSVRecord record) {
     List<JsonNode> order = new ArrayList<>();
     for (String name : record) {
-      JsonNode column = byName.get(letters(name));
+      JsonNode column = byName.get(normalize(name));
       if (column == null ? isMisspelled(name, record) : order.contains(column)) {
         throw mistake(
             file,
@@ -233,7 +233,7 @@ final class CsvFile {
             "The table has these: " + names());
       }
       if (column == null && !name.isBlank()) {
-        remarks.add(order.size());
+        unknownColumns.add(order.size());
         notes.accept(
             "%s:%d: the table has no column `%s`, so it is left out"
                 .formatted(file, header + 1, name));
@@ -245,14 +245,14 @@ final class CsvFile {
 
   /** Whether a name is much like that of a column that the header lacks. */
   private boolean isMisspelled(String name, CSVRecord header) {
-    List<String> present = header.stream().map(CsvFile::letters).toList();
-    return !letters(name).isEmpty()
+    List<String> present = header.stream().map(CsvFile::normalize).toList();
+    return !normalize(name).isEmpty()
         && columns.stream()
-            .map(column -> letters(column.path("name").asText()))
-            .anyMatch(column -> !present.contains(column) && isAlike(letters(name), column));
+            .map(column -> normalize(column.path("name").asText()))
+            .anyMatch(column -> !present.contains(column) && isSimilar(normalize(name), column));
   }
 
-  private static boolean isAlike(String one, String other) {
+  private static boolean isSimilar(String one, String other) {
     Multiset<Character> common = HashMultiset.create(Lists.charactersOf(one));
     Multisets.retainOccurrences(common, HashMultiset.create(Lists.charactersOf(other)));
     return one.length() + other.length() - 2 * common.size() <= 2
@@ -270,7 +270,7 @@ final class CsvFile {
     ObjectNode row = JSON.createObjectNode();
     for (int i = 0; i < record.size(); i++) {
       JsonNode column = i < order.size() ? order.get(i) : null;
-      if (column == null && !remarks.contains(i) && !record.get(i).isBlank()) {
+      if (column == null && !unknownColumns.contains(i) && !record.get(i).isBlank()) {
         throw mistake(
             file,
             line,

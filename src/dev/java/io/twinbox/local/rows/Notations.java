@@ -125,7 +125,7 @@ record Notations(Path file, char separator) {
   private static String time(Cell cell, boolean dayFirst) {
     try {
       if (cell.is("TIME")) {
-        return clock(cell.plain());
+        return timeOfDay(cell.plain());
       }
       Matcher date = DATE.matcher(cell.plain());
       if (!date.matches()) {
@@ -143,7 +143,7 @@ record Notations(Path file, char separator) {
       } else {
         return null;
       }
-      String clock = date.group(5) == null ? "00:00" : clock(date.group(5));
+      String clock = date.group(5) == null ? "00:00" : timeOfDay(date.group(5));
       if (cell.is("DATE")) {
         return "00:00".equals(clock) ? day.toString() : null;
       }
@@ -153,7 +153,7 @@ record Notations(Path file, char separator) {
     }
   }
 
-  private static String clock(String text) {
+  private static String timeOfDay(String text) {
     Matcher time = TIME.matcher(text);
     if (!time.matches()) {
       return null;

@@ -42,7 +42,7 @@ final class Loader {
               + "|SELECT (\\* FROM )?(pg_catalog\\.)?pg_create_logical_replication_slot\\b");
 
   /** Skipped, too, except on a shared server, where they are refused. */
-  private static final Pattern ELSEWHERE =
+  private static final Pattern OUTSIDE_DATABASE =
       pattern("DROP DATABASE |(CREATE|ALTER|DROP|COMMENT ON) SUBSCRIPTION ");
 
   private static final Pattern DATABASE_SETTING =
@@ -68,7 +68,7 @@ final class Loader {
               + "|reload_conf|promote|stat_reset_shared|(drop|create_physical)_replication_slot) ?\\(");
 
   /** Statements whose failure changes nothing that a handler sees, with PostgreSQL's error code. */
-  private static final Pattern HARMLESS =
+  private static final Pattern IGNORABLE_ERRORS =
       pattern(
           "42710 CREATE (ROLE|GROUP|USER(?! MAPPING)) |42P06 CREATE SCHEMA |42704 SET |22023 SET default_tablespace"
               + "|42501 (COMMENT ON|ALTER DEFAULT PRIVILEGES|CREATE (ROLE|GROUP|USER(?! MAPPING))) ");
@@ -161,7 +161,7 @@ final class Loader {
         runWithRoles(
             step.with("GRANT ALL ON %s %s TO %s".formatted(kind, owner.group(2), owner.group(3))));
       }
-    } else if (!step.is(SKIPPED) && (server.isShared() || !step.is(ELSEWHERE))) {
+    } else if (!step.is(SKIPPED) && (server.isShared() || !step.is(OUTSIDE_DATABASE))) {
       runWithRoles(step);
     }
   }
@@ -178,7 +178,7 @@ final class Loader {
       }
       while (true) {
         try {
-          runAlone(step);
+          runIsolated(step);
           return;
         } catch (PSQLException e) {
           String role = missingRole(e.getServerErrorMessage());
@@ -189,7 +189,7 @@ final class Loader {
         }
       }
     } catch (SQLException e) {
-      if (!HARMLESS.matcher(e.getSQLState() + " " + step.text()).lookingAt()) {
+      if (!IGNORABLE_ERRORS.matcher(e.getSQLState() + " " + step.text()).lookingAt()) {
         throw explain(step, e);
       }
     }
@@ -212,7 +212,7 @@ final class Loader {
   }
 
   /** Undoes the step if it fails, or if it has changed a shared server. */
-  private void runAlone(Step step) throws SQLException {
+  private void runIsolated(Step step) throws SQLException {
     if (server.isShared() && step.is(IRREVERSIBLE)) {
       throw refusal(step);
     }

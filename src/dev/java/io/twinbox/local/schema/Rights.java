@@ -32,7 +32,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
  */
 final class Rights {
 
-  private static final String LACKING =
+  private static final String MISSING_RIGHTS =
       SqlResources.read("io/twinbox/local/schema/lacking-rights.sql");
   private static final Pattern TWINBOX_ROLE = Pattern.compile("'(twinbox_\\w+)'");
 
@@ -176,16 +176,16 @@ final class Rights {
     /** Adds rights until the outcome is the expected one, or none is left to try. Returns it. */
     String grantUntil(String expected) {
       String outcome = attempt(role, added);
-      while (!outcome.equals(expected) && added.addAll(lacking(outcome))) {
+      while (!outcome.equals(expected) && added.addAll(missingRights(outcome))) {
         outcome = attempt(role, added);
       }
       return outcome;
     }
 
-    private List<Right> lacking(String error) {
+    private List<Right> missingRights(String error) {
       return new NamedParameterJdbcTemplate(session)
               .query(
-                  LACKING,
+                  MISSING_RIGHTS,
                   Map.of("role", role, "error", error),
                   (row, number) -> new Right(row.getString(1), row.getString(2)))
               .stream()

@@ -59,14 +59,14 @@ final class Script {
   private static final Pattern COPY = pattern("COPY .* FROM STDIN\\b");
   private static final Pattern COPY_FILE = pattern("(.+ FROM) +(?:'(.+?)'|([^\\s;]+))(.*)");
   private static final Pattern END_OF_DATA = Pattern.compile("(?m)^\\\\\\.$|\\z");
-  private static final String ONLY_PRINT =
+  private static final String OUTPUT_COMMANDS =
       "(un)?restrict|q?echo|warn|timing|pset|encoding|d.*|[aotx]";
 
   /** Each has its own connection: a file, a migration, or what follows \connect. */
   final List<List<Step>> sessions = new ArrayList<>();
 
   private final Map<String, String> variables = new HashMap<>();
-  private final Deque<Path> open = new ArrayDeque<>();
+  private final Deque<Path> includeStack = new ArrayDeque<>();
   private final Map<Path, Path> includedBy = new HashMap<>();
 
   Script(List<Path> files, String consumer) {
@@ -94,20 +94,23 @@ final class Script {
   }
 
   private void read(Path file, String text) {
-    open.push(Folders.absolute(file));
+    includeStack.push(Folders.absolute(file));
     new Reader(file, text).readAll();
-    open.pop();
+    includeStack.pop();
   }
 
   private void include(Path path, String place) {
     Path real = Folders.absolute(path);
-    if (!Files.exists(path) || open.contains(real)) {
+    if (!Files.exists(path) || includeStack.contains(real)) {
       throw new IllegalArgumentException(
           "%s: %s %s"
-              .formatted(place, path, open.contains(real) ? "includes itself" : "does not exist"));
+              .formatted(
+                  place, path, includeStack.contains(real) ? "includes itself" : "does not exist"));
     }
     // In a run, the consumers share one database, and may each include the same schema.
-    if (!includedBy.computeIfAbsent(real, key -> open.getLast()).equals(open.getLast())) {
+    if (!includedBy
+        .computeIfAbsent(real, key -> includeStack.getLast())
+        .equals(includeStack.getLast())) {
       return;
     }
     if (!Files.isDirectory(path)) {
@@ -261,7 +264,7 @@ final class Script {
             source.equalsIgnoreCase("stdin")
                 ? null
                 : TopicFile.read(Includes.resolve(file, "i", source)));
-      } else if (!name.matches(ONLY_PRINT)) {
+      } else if (!name.matches(OUTPUT_COMMANDS)) {
         throw new UnsupportedException(
             "%s:%d: psql's command \\%s is not supported. Write plain SQL, such as a DO block."
                 .formatted(file, line, name));

@@ -65,7 +65,7 @@ public final class TeamSchema {
     }
     Loader loader = new Loader(server, database);
     for (List<Step> session : script.sessions) {
-      loader.run(session.stream().filter(step -> !concerns(step, ours)).toList());
+      loader.run(session.stream().filter(step -> !isAbout(step, ours)).toList());
     }
     jdbc.getJdbcOperations()
         .execute(
@@ -74,7 +74,7 @@ public final class TeamSchema {
   }
 
   /** In a dump, the first name with a schema says what a statement is about. */
-  private boolean concerns(Step step, Set<String> names) {
+  private boolean isAbout(Step step, Set<String> names) {
     Matcher name = QUALIFIED.matcher(step.text());
     return dumpsWithTwinbox.contains(step.file())
         && name.find()

@@ -34,7 +34,7 @@ public final class ThrowawayServer implements AutoCloseable {
   private final String parameters;
   private final boolean isShared;
   private final JdbcTemplate admin;
-  private final Connection presence;
+  private final Connection livenessConnection;
   private final Map<String, String> templates = new HashMap<>();
   private int databases;
   private boolean isClosed;
@@ -68,7 +68,7 @@ public final class ThrowawayServer implements AutoCloseable {
     String first = parts.group(4) == null || parts.group(4).isEmpty() ? "postgres" : parts.group(4);
     admin = new JdbcTemplate(dataSource(first));
     try {
-      presence = DriverManager.getConnection(url(first) + "ApplicationName=" + id);
+      livenessConnection = DriverManager.getConnection(url(first) + "ApplicationName=" + id);
     } catch (SQLException e) {
       // Without its cause, which would bring advice about SPRING_DATASOURCE_URL.
       throw new IllegalStateException(
@@ -185,7 +185,7 @@ public final class ThrowawayServer implements AutoCloseable {
     isClosed = true;
     try {
       // First, so that of two runs that end together, one sees that it is the last.
-      presence.close();
+      livenessConnection.close();
       if (isShared) {
         dropLeftovers(true);
       }
