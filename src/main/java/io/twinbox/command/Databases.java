@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import com.zaxxer.hikari.util.UtilityElf;
+import io.twinbox.database.OwnSessions;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
@@ -16,7 +17,6 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyInputStream;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.IsolationLevelDataSourceAdapter;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.StringUtils;
@@ -98,7 +98,7 @@ final class Databases {
   private DataSource dataSource(String url, String login) {
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
     database.setTargetDataSource(
-        new DriverManagerDataSource(
+        new OwnSessions(
             url,
             environment.getProperty(login + ".username"),
             environment.getProperty(login + ".password")));

@@ -1,7 +1,6 @@
 package io.twinbox.consume;
 
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.util.DriverDataSource;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import java.sql.Connection;
@@ -45,15 +44,9 @@ class RestoreCheck implements BeanPostProcessor {
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (bean instanceof HikariDataSource pool && pool.getJdbcUrl() != null) {
+    if (bean instanceof HikariDataSource pool && pool.getDataSource() != null) {
       pool.setDataSource(
-          new DelegatingDataSource(
-              new DriverDataSource(
-                  pool.getJdbcUrl(),
-                  pool.getDriverClassName(),
-                  pool.getDataSourceProperties(),
-                  pool.getUsername(),
-                  pool.getPassword())) {
+          new DelegatingDataSource(pool.getDataSource()) {
             @Override
             public Connection getConnection() throws SQLException {
               return checked(super.getConnection());

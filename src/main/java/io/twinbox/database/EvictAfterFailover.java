@@ -6,7 +6,8 @@ import java.sql.SQLException;
 
 /**
  * Takes a connection out of the pool if its server is read-only. After a failover the old primary
- * may go on as a standby. The pool would keep its connections, and every write would fail.
+ * may go on as a standby. The pool would keep its connections, and every write would fail. The same
+ * goes for a connection whose session a pooler has replaced.
  *
  * <p>The pool would also close a connection after {@code feature_not_supported}, or if a function
  * raised one of its codes. There is nothing wrong with the connection then.
@@ -20,6 +21,8 @@ public class EvictAfterFailover implements SQLExceptionOverride {
     if (SqlState.isRaised(exception) || FEATURE_NOT_SUPPORTED.equals(exception.getSQLState())) {
       return Override.DO_NOT_EVICT;
     }
-    return SqlState.isReadOnly(exception) ? Override.MUST_EVICT : Override.CONTINUE_EVICT;
+    return SqlState.isReadOnly(exception) || SqlState.isForeignSession(exception)
+        ? Override.MUST_EVICT
+        : Override.CONTINUE_EVICT;
   }
 }

@@ -1,51 +1,89 @@
 package io.twinbox.database;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.twinbox.database.OwnSessions.Pooling;
 import io.twinbox.errors.DatabaseFailure;
-import io.twinbox.errors.StartupException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import javax.sql.DataSource;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Refuses to start behind a pooler that gives each transaction another session. Prepared
- * statements, timeouts and the lock of the migrations belong to a session. Without them, statements
- * fail at random, or run with the parameters of others.
+ * Leaves the pool without connections while a pooler is in transaction mode. To the routes, that is
+ * an outage of the database: they stop, and go on when it ends.
  */
-@Component
-class SessionCheck {
+@Component("sessions")
+class SessionCheck implements BeanPostProcessor, HealthIndicator, AutoCloseable {
 
-  private static final int ATTEMPTS = 3;
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.database");
+  private static final int SECONDS_BETWEEN_CHECKS = 5;
+  private static final String REASON =
+      "%s. Work has stopped until the pooler is in session mode again. %s"
+          .formatted(OwnSessions.PROBLEM, DatabaseFailure.USE_SESSION_MODE);
 
-  SessionCheck(DataSource dataSource) {
-    if (dataSource instanceof HikariDataSource pool && pool.getMaximumPoolSize() < 2) {
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("session-check-"));
+  private volatile Pooling pooling = Pooling.NONE;
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    if (bean instanceof HikariDataSource pool && pool.getJdbcUrl() != null) {
+      OwnSessions sessions =
+          new OwnSessions(
+              pool.getJdbcUrl(), pool.getUsername(), pool.getPassword(), now -> follow(now, pool));
+      sessions.setConnectionProperties(pool.getDataSourceProperties());
+      pool.setDataSource(sessions);
+      thread.scheduleWithFixedDelay(
+          () -> checkAgain(pool, sessions),
+          SECONDS_BETWEEN_CHECKS,
+          SECONDS_BETWEEN_CHECKS,
+          TimeUnit.SECONDS);
+    }
+    return bean;
+  }
+
+  /** PgBouncer's RELOAD changes the mode of connections that are open. */
+  private void checkAgain(HikariDataSource pool, OwnSessions sessions) {
+    if (pooling == Pooling.NONE || !pool.isRunning()) {
       return;
     }
-    try (Connection first = dataSource.getConnection();
-        Connection second = dataSource.getConnection()) {
-      // Another process may take the session in between.
-      for (int i = 0; i < ATTEMPTS; i++) {
-        if (backend(first) == backend(second)) {
-          throw new StartupException(
-              "PgBouncer or another pooler gives each transaction another database session, and"
-                  + " Twinbox needs its own",
-              "Connect to PostgreSQL itself, or set `pool_mode = session` in PgBouncer. "
-                  + DatabaseFailure.CLOUD_SQL_POOLER);
-        }
-      }
+    try (Connection connection = pool.getConnection()) {
+      sessions.check(connection);
     } catch (SQLException e) {
-      // The first component that needs the database reports the failure.
+      log.debug("No connection has a session of its own", e);
     }
   }
 
-  private static int backend(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet result = statement.executeQuery("SELECT pg_backend_pid()")) {
-      result.next();
-      return result.getInt(1);
+  private synchronized void follow(Pooling now, HikariDataSource pool) {
+    boolean wasStopped = pooling == Pooling.TRANSACTION;
+    pooling = now;
+    // A process that cannot start says why when it exits.
+    if (now == Pooling.TRANSACTION && !wasStopped && pool.isRunning()) {
+      pool.getHikariPoolMXBean().softEvictConnections();
+      log.error("{}", REASON);
+    } else if (now != Pooling.TRANSACTION && wasStopped) {
+      log.info("Connections have their own database sessions again. Work goes on.");
     }
+  }
+
+  @Override
+  public Health health() {
+    return pooling == Pooling.TRANSACTION
+        ? Health.down().withDetail("reason", REASON).build()
+        : Health.up().build();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
   }
 }

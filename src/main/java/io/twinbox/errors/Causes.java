@@ -40,6 +40,9 @@ public final class Causes {
     if (root instanceof UnknownHostException) {
       return "unknown host " + root.getMessage();
     }
+    if (SqlState.isForeignSession(root)) {
+      return "PgBouncer or another pooler has given the connection another database session";
+    }
     if (root instanceof StackOverflowError) {
       return "something is nested too deeply, or calls itself (StackOverflowError)";
     }

@@ -15,12 +15,17 @@ import org.springframework.core.env.Environment;
  */
 public record DatabaseFailure(String cause, String advice) {
 
-  public static final String CLOUD_SQL_POOLER =
+  private static final String CLOUD_SQL_POOLER =
       "In Cloud SQL, the Auth Proxy leads to the pooler if Managed Connection Pooling is on: run"
           + " `gcloud sql instances patch INSTANCE --no-enable-connection-pooling`.";
 
+  public static final String USE_SESSION_MODE =
+      "Connect to PostgreSQL itself, or set `pool_mode = session` in PgBouncer. "
+          + CLOUD_SQL_POOLER;
+
   /** Matched against the SQL state and the message, which is in the server's language. */
   private enum Advice {
+    SHARED_SESSION(SqlState.SHARED_SESSION, USE_SESSION_MODE),
     POOLER(
         "unsupported startup parameter",
         "PgBouncer stands in between. Connect to PostgreSQL itself, or set `pool_mode = session`"

@@ -10,6 +10,9 @@ import org.springframework.transaction.TransactionSystemException;
 /** What PostgreSQL's error codes mean to Twinbox. */
 public final class SqlState {
 
+  /** Twinbox's own code, in the class of connection failures: a pooler shares the session. */
+  public static final String SHARED_SESSION = "08T01";
+
   private static final String READ_ONLY_TRANSACTION = "25006";
   private static final String PERMISSION_DENIED = "42501";
 
@@ -27,12 +30,15 @@ public final class SqlState {
   private static final Predicate<String> DATA_EXCEPTION =
       Pattern.compile("22...").asMatchPredicate();
 
+  private static final Pattern DRIVERS_STATEMENT = Pattern.compile("\\bS_\\d+");
+
   private SqlState() {}
 
   /** Whether the database is to blame, and the same statements will succeed later. */
   public static boolean isTransient(Throwable failure) {
     return !isRaised(failure)
         && (any(failure, TRANSIENT)
+            || isForeignSession(failure)
             || Causes.any(failure, SQLTransientConnectionException.class::isInstance)
             || Causes.any(failure, SqlState::isEvicted)
             // The commit on a lost connection has no code. One that a trigger refused has.
@@ -43,6 +49,19 @@ public final class SqlState {
   /** The pool has no code for the use of a connection that it has found to be lost. */
   private static boolean isEvicted(Throwable cause) {
     return cause instanceof SQLException && "Connection is closed".equals(cause.getMessage());
+  }
+
+  /**
+   * Whether the session lacks a statement that the driver has prepared, because a pooler has
+   * replaced it. A handler's own EXECUTE would fail with the same code, but another name.
+   */
+  public static boolean isForeignSession(Throwable failure) {
+    return Causes.any(
+        failure,
+        cause ->
+            cause instanceof SQLException e
+                && "26000".equals(e.getSQLState())
+                && DRIVERS_STATEMENT.matcher(e.getMessage()).find());
   }
 
   /** Whether a function raised the error itself, under whatever code. */

@@ -73,7 +73,7 @@ class RestoreCheckTest extends TwinboxTest {
         VALUES ('ledger', '2', '2', '', '{}', '', 0)
         """);
     try (HikariDataSource pool = new HikariDataSource()) {
-      pool.setJdbcUrl(databaseUrl);
+      pool.setDataSource(dataSource(databaseUrl));
       check.postProcessAfterInitialization(pool, "dataSource");
       DataSource checked = pool.getDataSource();
       check.applied("1");

@@ -1,0 +1,98 @@
+package io.twinbox.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.twinbox.errors.Causes;
+import io.twinbox.errors.SqlState;
+import io.twinbox.local.LocalPostgres;
+import io.twinbox.testing.TwinboxTest;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+class OwnSessionsTest extends TwinboxTest {
+
+  private static DataSource ownSessions(String url) {
+    return new OwnSessions(url, LocalPostgres.USER, LocalPostgres.PASSWORD);
+  }
+
+  private static JdbcTemplate on(Connection connection) {
+    return new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+  }
+
+  private List<String> statementNamesOfANewConnection() throws SQLException {
+    try (Connection connection = ownSessions(databaseUrl).getConnection()) {
+      connection.setAutoCommit(false);
+      on(connection).execute("SELECT 1");
+      connection.commit();
+      return on(connection).queryForList("SELECT name FROM pg_prepared_statements", String.class);
+    }
+  }
+
+  @Test
+  void noTwoConnectionsGiveAStatementTheSameName() throws SQLException {
+    assertThat(statementNamesOfANewConnection())
+        .isNotEmpty()
+        .doesNotContainAnyElementsOf(statementNamesOfANewConnection());
+  }
+
+  @Test
+  void aCommitInAnotherConnectionsSessionFailsInsteadOfRunningItsRollback() throws Exception {
+    try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
+        Connection committing = ownSessions(pooler.url()).getConnection();
+        Connection rollingBack = ownSessions(pooler.url()).getConnection()) {
+      committing.setAutoCommit(false);
+      rollingBack.setAutoCommit(false);
+      pooler.reload("transaction");
+      on(committing).execute("SELECT 1");
+      on(rollingBack).execute("SELECT 1");
+      // Each is the first statement that its connection prepares.
+      committing.commit();
+      rollingBack.rollback();
+
+      // PgBouncer hands out the session that was given back last.
+      assertThatThrownBy(
+              () -> {
+                on(committing).execute("INSERT INTO effect VALUES ('paid')");
+                committing.commit();
+              })
+          .matches(SqlState::isTransient, "uses up no attempt")
+          .extracting(Causes::describe)
+          .asString()
+          .contains("pooler");
+    }
+  }
+
+  @Test
+  void aHandlersOwnMissingStatementCountsAgainstItsMessage() {
+    assertThatThrownBy(() -> jdbc.execute("EXECUTE book")).matches(e -> !SqlState.isTransient(e));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server_round_robin = 0", "server_round_robin = 1"})
+  void transactionModeIsRefusedInWhateverOrderSessionsAreHandedOut(String order) throws Exception {
+    try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", order)) {
+      DataSource database = ownSessions(pooler.url());
+      // Leaves two sessions in the pooler.
+      database.getConnection().close();
+      pooler.reload("transaction");
+
+      assertThatThrownBy(database::getConnection).hasMessage(OwnSessions.PROBLEM);
+    }
+  }
+
+  @Test
+  void sessionModeNeedsNoSpareSession() throws Exception {
+    try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", "max_db_connections = 1");
+        Connection only = ownSessions(pooler.url()).getConnection()) {
+      assertThat(only.isValid(10)).isTrue();
+    }
+  }
+}
