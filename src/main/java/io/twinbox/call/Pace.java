@@ -25,6 +25,7 @@ public final class Pace {
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
   private static final int FORBIDDEN = 403;
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVICE_UNAVAILABLE = 503;
 
   private final InstantSource clock;
   private final RateLimit limit = new RateLimit();
@@ -130,37 +131,54 @@ public final class Pace {
     }
     // A revoked API key gets 403, and so may a single forbidden payment.
     if (!failure.isOutage() && failure.status() != FORBIDDEN) {
-      if (failure.status() == 0) {
-        passTurn(event.stored());
-      } else {
-        responded();
-        losses.refund();
-      }
+      recordRejection(event, failure);
       return Retry.COUNTED;
     }
+    boolean noSuccessSinceLastFailure =
+        event.failedAt() == null || lastSuccess.isBefore(event.failedAt());
+    slowDown(event, began, failure, noSuccessSinceLastFailure);
+    return retry(failure, noSuccessSinceLastFailure, isUnavailable());
+  }
+
+  /** The message is to blame: the service has rejected it, or it has made no request. */
+  private void recordRejection(Event event, CallException failure) {
+    if (failure.status() == 0) {
+      passTurn(event.stored());
+    } else {
+      responded();
+      losses.refund();
+    }
+  }
+
+  /** The service may be to blame, unless other messages succeed while this one keeps failing. */
+  private void slowDown(
+      Event event, Instant began, CallException failure, boolean noSuccessSinceLastFailure) {
     losses.refund();
     probesWithNewest ^= !event.stored();
     Instant now = clock.instant();
-    boolean alike = event.failedAt() == null || lastSuccess.isBefore(event.failedAt());
-    // A backlog of stored messages can exceed the limit, too. So a message's first 429 always
-    // counts.
-    boolean limited =
-        failure.status() == TOO_MANY_REQUESTS && (limitedBefore.add(event.key()) || alike);
-    if (limited) {
+    // Stored messages can exceed the limit, too. So a message's first 429 always counts.
+    if (failure.status() == TOO_MANY_REQUESTS
+        && (limitedBefore.add(event.key()) || noSuccessSinceLastFailure)) {
       limit.exceeded(began, now, retryAfter(failure));
-    } else if (alike && !isUnavailable()) {
+    } else if (noSuccessSinceLastFailure && !isUnavailable()) {
       failing.add(event.key());
     }
-    if (alike && failure.status() == 503) {
+    if (noSuccessSinceLastFailure && failure.status() == SERVICE_UNAVAILABLE) {
       limit.pauseUntil(now.plus(retryAfter(failure)));
     }
-    if (!failure.isOutage() && !isUnavailable()) {
+  }
+
+  private static Retry retry(
+      CallException failure, boolean noSuccessSinceLastFailure, boolean isUnavailable) {
+    if (!failure.isOutage() && !isUnavailable) {
       return Retry.COUNTED;
     }
-    if (!alike) {
+    if (!noSuccessSinceLastFailure) {
       return Retry.BACKOFF;
     }
-    return limited || isUnavailable() ? Retry.SOON : Retry.SHORT_BACKOFF;
+    return isUnavailable || failure.status() == TOO_MANY_REQUESTS
+        ? Retry.SOON
+        : Retry.SHORT_BACKOFF;
   }
 
   static Duration retryAfter(CallException failure) {

@@ -1,5 +1,7 @@
 package io.twinbox.consume;
 
+import static com.google.common.collect.Iterators.filter;
+
 import com.google.common.primitives.Longs;
 import io.twinbox.call.Pace;
 import io.twinbox.database.Pause;
@@ -113,63 +115,77 @@ final class Lanes {
    */
   List<Run> take(int most) throws InterruptedException {
     synchronized (nextToTake) {
-      synchronized (this) {
-        Lane lane = removeNext();
-        while (lane == null) {
-          if (open.isEmpty()) {
-            wait();
-          } else {
-            TimeUnit.NANOSECONDS.timedWait(this, nanosUntilTurn());
-          }
-          lane = removeNext();
-        }
-        Delivery first = lane.messages.element();
-        if (first.isHeldBack()) {
-          Stream<Delivery> held = lane.messages.stream().takeWhile(Delivery::isHeldBack);
-          return List.of(new Run(lane, held.limit(MAX_HELD_BACK).toList()));
-        }
-        memoryInUse += first.memory();
-        return most > 1 && first.mayShare()
-            ? shared(lane, most)
-            : List.of(new Run(lane, List.of(first)));
-      }
+      return awaitRuns(most);
     }
+  }
+
+  private synchronized List<Run> awaitRuns(int most) throws InterruptedException {
+    Lane lane = removeNext();
+    while (lane == null) {
+      if (open.isEmpty()) {
+        wait();
+      } else {
+        TimeUnit.NANOSECONDS.timedWait(this, nanosUntilTurn());
+      }
+      lane = removeNext();
+    }
+    Delivery first = lane.messages.element();
+    if (first.isHeldBack()) {
+      Stream<Delivery> held = lane.messages.stream().takeWhile(Delivery::isHeldBack);
+      return List.of(new Run(lane, held.limit(MAX_HELD_BACK).toList()));
+    }
+    memoryInUse += first.memory();
+    return most > 1 && first.mayShare()
+        ? shared(lane, most)
+        : List.of(new Run(lane, List.of(first)));
   }
 
   /** A stored message begins even during a pause, because taking it has counted its attempt. */
   private Lane removeNext() {
     boolean paused = !pause.tryBegin();
-    Lane next = removeNext(paused);
-    if (paused && next != null) {
-      pause.handOver();
-    } else if (!paused && next == null) {
+    Lane next = firstThatFitsInMemory(filter(inOrder(), lane -> !paused || isStored(lane)));
+    if (next != null && takeTurn(next)) {
+      open.remove(next);
+      if (paused) {
+        pause.handOver();
+      }
+      return next;
+    }
+    if (!paused) {
       pause.end();
     }
-    return next;
+    return null;
   }
 
-  private Lane removeNext(boolean onlyStored) {
-    boolean newest = pace.newestIsNext() && !open.isEmpty() && !isStored(open.element());
-    boolean waitsForMemory = false;
-    for (Iterator<Lane> lanes = newest ? open.descendingIterator() : open.iterator();
-        lanes.hasNext(); ) {
+  /** Stored messages come first, then the oldest lanes, unless the pace probes with the newest. */
+  private Iterator<Lane> inOrder() {
+    return pace.newestIsNext() && !open.isEmpty() && !isStored(open.element())
+        ? open.descendingIterator()
+        : open.iterator();
+  }
+
+  /** Small messages overtake a large one that waits for memory. Other large ones do not. */
+  private Lane firstThatFitsInMemory(Iterator<Lane> lanes) {
+    boolean largeOneWaits = false;
+    while (lanes.hasNext()) {
       Lane lane = lanes.next();
-      if (onlyStored && !isStored(lane)) {
-        continue;
-      }
       long memory = lane.messages.element().memory();
-      if (memory > 0 && (waitsForMemory || memoryInUse > 0 && memoryInUse + memory > memoryLimit)) {
-        waitsForMemory = true;
-      } else if (isStored(lane)
-          || lane.messages.element().isHeldBack()
-          || !(storedAreWaiting && pace.storedAreNext()) && pace.takeTurn(false)) {
-        lanes.remove();
+      boolean fits = memoryInUse == 0 || memoryInUse + memory <= memoryLimit;
+      if (memory == 0 || (fits && !largeOneWaits)) {
         return lane;
-      } else {
-        break;
       }
+      largeOneWaits = true;
     }
     return null;
+  }
+
+  /** A stored message has had its turn already, and one that is held back makes no call. */
+  private boolean takeTurn(Lane lane) {
+    if (isStored(lane) || lane.messages.element().isHeldBack()) {
+      return true;
+    }
+    boolean storedGoFirst = storedAreWaiting && pace.storedAreNext();
+    return !storedGoFirst && pace.takeTurn(false);
   }
 
   /**

@@ -182,7 +182,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
         jdbc.sql(LEAVE).param(id).update();
       }
     } catch (DataAccessException e) {
-      log.debug("The row of this process stays", e);
+      log.debug("Could not deregister this process", e);
     }
   }
 }
