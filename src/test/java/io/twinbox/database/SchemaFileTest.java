@@ -6,20 +6,23 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Generates {@code sql/schema.sql} from a migrated database, and compares the file with it. */
+/** Checks {@code sql/schema.sql} and {@code sql/functions} against a migrated database. */
 class SchemaFileTest {
 
   private static final Path FILE = Path.of("sql/schema.sql");
+  private static final Path FUNCTIONS = Path.of("sql/functions");
+  private static final Path MIGRATIONS = Path.of("sql/schema");
   private static final String REGENERATE = "mvn test -Dtest=SchemaFileTest -Dregenerate";
 
   @Test
@@ -32,10 +35,29 @@ class SchemaFileTest {
     assertThat(FILE).as("Out of date. Run: " + REGENERATE).hasContent(schema);
   }
 
+  @Test
+  void eachFunctionIsCurrentInTheFileOfItsSubject() throws IOException, SQLException {
+    Map<String, String> files =
+        FunctionFiles.of(
+            TwinboxTest.dataSource(TwinboxTest.createDatabase()), migrations(), REGENERATE);
+    if (System.getProperty("regenerate") != null) {
+      for (String name : fileNames(Files.createDirectories(FUNCTIONS))) {
+        Files.delete(FUNCTIONS.resolve(name));
+      }
+      for (String name : files.keySet()) {
+        Files.writeString(FUNCTIONS.resolve(name), files.get(name));
+      }
+    }
+
+    String advice = "Out of date. Run: " + REGENERATE;
+    assertThat(fileNames(FUNCTIONS)).as(advice).hasSameElementsAs(files.keySet());
+    files.forEach((name, text) -> assertThat(FUNCTIONS.resolve(name)).as(advice).hasContent(text));
+  }
+
   private static String describe() throws IOException {
     JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
     jdbc.execute("DROP TABLE effect");
-    Map<Integer, String> migrations = migrations();
+    Map<String, String> migrations = migrations();
     List<String> tables = new ArrayList<>();
     List<String> views = new ArrayList<>();
     List<String> functions = new ArrayList<>();
@@ -69,7 +91,7 @@ class SchemaFileTest {
   }
 
   /** The view as the latest migration writes it. PostgreSQL's own text differs by version. */
-  private static String view(String name, Map<Integer, String> migrations) {
+  private static String view(String name, Map<String, String> migrations) {
     return Pattern.compile("(?ms)^CREATE (?:OR REPLACE )?(VIEW " + name + "\\b.*?;)$")
         .matcher(String.join("\n", migrations.values()))
         .results()
@@ -78,26 +100,37 @@ class SchemaFileTest {
         .orElseThrow();
   }
 
-  private static String definedIn(String function, Map<Integer, String> migrations) {
+  private static String definedIn(String function, Map<String, String> migrations) {
     Pattern definition = Pattern.compile("CREATE (OR REPLACE )?FUNCTION " + function + "\\(");
     List<String> versions =
         migrations.entrySet().stream()
             .filter(migration -> definition.matcher(migration.getValue()).find())
-            .map(migration -> "V" + migration.getKey())
+            .map(migration -> "V" + version(migration.getKey()))
             .toList();
     return "--   Defined in " + String.join(", ", versions) + ".\n";
   }
 
-  private static Map<Integer, String> migrations() throws IOException {
-    Map<Integer, String> migrations = new TreeMap<>();
-    try (Stream<Path> files = Files.list(Path.of("sql/schema"))) {
-      for (Path file : files.toList()) {
-        Matcher version = Pattern.compile("V(\\d+)__").matcher(file.getFileName().toString());
-        if (version.lookingAt()) {
-          migrations.put(Integer.valueOf(version.group(1)), Files.readString(file));
-        }
+  /** Returns their texts by file name, oldest first. */
+  private static Map<String, String> migrations() throws IOException {
+    Map<String, String> migrations = new TreeMap<>(Comparator.comparing(SchemaFileTest::version));
+    for (String name : fileNames(MIGRATIONS)) {
+      if (name.startsWith("V")) {
+        migrations.put(name, Files.readString(MIGRATIONS.resolve(name)));
       }
     }
     return migrations;
+  }
+
+  private static int version(String migration) {
+    return Integer.parseInt(migration.substring(1, migration.indexOf("__")));
+  }
+
+  private static List<String> fileNames(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.endsWith(".sql"))
+          .toList();
+    }
   }
 }
