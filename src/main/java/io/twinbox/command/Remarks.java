@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.errors.Finding;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -17,6 +18,10 @@ final class Remarks {
 
   /** Reports a probable mistake, which earlier versions let pass. */
   void warn(Object warning) {
+    if (warning instanceof Finding finding && finding.isNote()) {
+      note(finding);
+      return;
+    }
     warnings++;
     spec.commandLine().getOut().println("warning: " + warning);
   }

@@ -10,12 +10,17 @@ import org.apache.camel.LineNumberAware;
  * @param line counted from 1
  * @param problem what is wrong, without a full stop
  * @param remedy what to write instead, as a sentence
+ * @param isNote whether earlier versions said nothing, so that it must not fail {@code --strict}
  */
-public record Finding(String file, int line, String problem, String remedy) {
+public record Finding(String file, int line, String problem, String remedy, boolean isNote) {
 
   public Finding {
     file = UriPath.unescape(file).replaceFirst("^file:", "");
     problem = UriPath.unescape(problem).replaceFirst("\\.$", "");
+  }
+
+  public Finding(String file, int line, String problem, String remedy) {
+    this(file, line, problem, remedy, false);
   }
 
   public Finding(String problem, String remedy) {
@@ -24,6 +29,10 @@ public record Finding(String file, int line, String problem, String remedy) {
 
   public static Finding at(LineNumberAware step, String problem, String remedy) {
     return new Finding(step.getLocation(), step.getLineNumber(), problem, remedy);
+  }
+
+  public Finding asNote() {
+    return new Finding(file, line, problem, remedy, true);
   }
 
   /** The line of an offset. One outside the text is in its first or last line. */
