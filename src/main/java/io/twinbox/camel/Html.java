@@ -1,14 +1,14 @@
 package io.twinbox.camel;
 
-import com.google.common.collect.MapMaker;
 import com.google.common.html.HtmlEscapers;
 import com.google.common.net.PercentEscaper;
-import java.util.Collections;
-import java.util.Set;
-import java.util.function.UnaryOperator;
+import io.twinbox.camel.Piece.Kind;
+import io.twinbox.camel.Piece.Own;
+import io.twinbox.camel.Piece.Value;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.camel.Exchange;
 
 /** Keeps the values in an HTML template text. A text is HTML if its first tag is one of HTML's. */
 public final class Html {
@@ -36,66 +36,93 @@ public final class Html {
       Pattern.compile(
           "(?is)(https?:|mailto:|tel:|cid:|data:image/(png|gif|jpeg)|[^:]*[/?#]).*|[^:]*");
 
+  private static final Pattern APP_SCHEME =
+      Pattern.compile("(?i)(?!javascript:|vbscript:|data:)[a-z][a-z\\d+.-]*:");
+
+  private static final Pattern STARTS_WITH_TEXT = Pattern.compile("[^\"=<]*<");
+
   private static final PercentEscaper URL_PART = new PercentEscaper("-._~@", false);
 
-  /** Strings that are HTML already, by identity. So they stay plain strings to every other step. */
-  private static final Set<String> MARKUP =
-      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
-
-  private static final String PROPERTY = "escapesHtml";
-
   private Html() {}
-
-  /** Only a call escapes HTML. What a handler stores stays as the route has written it. */
-  public static void turnOn(Exchange exchange) {
-    exchange.setProperty(PROPERTY, true);
-  }
-
-  static boolean isOn(Exchange exchange) {
-    return exchange.getProperty(PROPERTY) != null;
-  }
-
-  /** Whether an expression has a tag of HTML outside its functions. */
-  static boolean isUsedIn(String expression) {
-    if (!HTML_TAG.matcher(expression).find()) {
-      return false;
-    }
-    String outer = expression.replaceAll("\\$(simple)?\\{[^{}]*}", "_");
-    return outer.equals(expression) || isUsedIn(outer);
-  }
 
   public static boolean is(String text) {
     Matcher first = ANY_TAG.matcher(text);
     return first.find() && HTML_TAG.matcher(text).region(first.start(), text.length()).lookingAt();
   }
 
-  /** Returns a copy that is not escaped between the tags of another template. */
-  static String markup(String text) {
-    String copy = new String(text.toCharArray());
-    MARKUP.add(copy);
-    return copy;
+  /** Whether the pieces are HTML, and no quote or field's name comes before the first tag. */
+  static boolean isWhole(List<Piece> pieces) {
+    String outline = withEmbeddedTags(pieces);
+    return is(outline) && STARTS_WITH_TEXT.matcher(outline).lookingAt();
   }
 
-  /** Returns how to escape a value between these texts. Outside HTML, it stays as it is. */
-  static UnaryOperator<String> escaper(String before, String after) {
-    if (!is(before + "_" + after)) {
-      return UnaryOperator.identity();
+  /** Returns the pieces with each value escaped for its place. Outside HTML, none is escaped. */
+  static List<Piece> escape(List<Piece> pieces) {
+    String outline = Text.outline(pieces);
+    boolean hasOwnTags = is(outline);
+    boolean isHtml = hasOwnTags || isWhole(pieces);
+    List<Piece> escaped = new ArrayList<>();
+    int offset = 0;
+    for (Piece piece : pieces) {
+      if (piece instanceof Own) {
+        escaped.add(piece);
+        offset += piece.raw().length();
+      } else {
+        String value =
+            isHtml ? escape(piece, outline.substring(0, offset), hasOwnTags) : piece.readable();
+        escaped.add(new Value(value, Kind.PLAIN));
+        offset++;
+      }
     }
+    return escaped;
+  }
+
+  private static String escape(Piece piece, String before, boolean hasOwnTags) {
     Matcher tag = OPEN_TAG.matcher(before);
     if (!tag.find()) {
-      return value -> MARKUP.contains(value) ? value : text(value);
+      return isHtml(piece, hasOwnTags) ? piece.readable() : text(piece.readable());
     }
-    UnaryOperator<String> attribute =
-        tag.group(1) == null ? value -> text(value).replaceAll("\\s", "&#32;") : Html::text;
     Matcher url = OPEN_URL.matcher(tag.group());
+    String value;
     if (!url.find()) {
-      return attribute;
+      value = piece.readable();
+    } else if (url.group(1).matches("[\"']?\\s*")) {
+      value = link(piece);
+    } else {
+      value = Value.is(piece, Kind.URL_ENCODED) ? piece.raw() : URL_PART.escape(piece.readable());
     }
-    // A value at the start is a whole URL.
-    return url.group(1).matches("[\"']?\\s*")
-        ? value ->
-            HARMLESS_URL.matcher(value).matches() ? attribute.apply(value) : URL_PART.escape(value)
-        : URL_PART::escape;
+    return tag.group(1) == null ? text(value).replaceAll("\\s", "&#32;") : text(value);
+  }
+
+  /** A value is a whole link. Only the route can choose the scheme of an app, such as upi. */
+  private static String link(Piece piece) {
+    String link = piece.raw();
+    String trusted = Value.is(piece, Kind.HTML) ? link : "";
+    if (piece instanceof Text text) {
+      link = Url.write(Format.URI, List.of(text));
+      trusted = text.fullOutline();
+    }
+    return HARMLESS_URL.matcher(link).matches() || APP_SCHEME.matcher(trusted).lookingAt()
+        ? link
+        : URL_PART.escape(link);
+  }
+
+  /** A template without tags is HTML if it joins others that are. */
+  private static String withEmbeddedTags(List<Piece> pieces) {
+    String outline = Text.outline(pieces);
+    return ANY_TAG.matcher(outline).find()
+        ? outline
+        : Text.outline(pieces.stream().map(p -> isHtml(p, false) ? new Own("<br>") : p).toList());
+  }
+
+  /** Between the tags of a template, a constant is text like any value. */
+  private static boolean isHtml(Piece piece, boolean hasOwnTags) {
+    if (piece instanceof Text text) {
+      return hasOwnTags
+          ? text.isEscaped() && !Json.begins(text.fullOutline())
+          : text.isConstant() && isWhole(text.pieces());
+    }
+    return Value.is(piece, Kind.HTML);
   }
 
   private static String text(String value) {

@@ -73,15 +73,18 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     Brackets.requirePairs(getCamelContext(), text);
     requireDecimals(text);
     String expression = isStaticResource(text) ? loadResource(text) : text;
-    if (Html.isUsedIn(expression)) {
-      return Template.html(getCamelContext(), expression);
+    if (isDynamicResource(text)) {
+      return super.createExpression(text);
     }
-    if (SimpleFunctions.areUsedIn(expression) && !isDynamicResource(text)) {
-      CamelContext camel = getCamelContext();
-      return new SimpleExpressionParser(camel, expression, true, new SimpleFunctions(camel))
-          .parseExpression();
-    }
-    return super.createExpression(text);
+    CamelContext camel = getCamelContext();
+    Expression plain =
+        SimpleFunctions.areUsedIn(expression)
+            ? new SimpleExpressionParser(camel, expression, true, new SimpleFunctions(camel))
+                .parseExpression()
+            : super.createExpression(text);
+    return hasSimpleFunction(expression) || Html.is(expression)
+        ? new Template(camel, expression, plain)
+        : plain;
   }
 
   @Override

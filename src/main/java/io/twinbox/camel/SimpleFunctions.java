@@ -72,7 +72,9 @@ final class SimpleFunctions extends ForwardingMap<String, Expression> {
       return new ExpressionAdapter() {
         @Override
         public Object evaluate(Exchange exchange) {
-          return Html.markup(Objects.toString(text.evaluate(exchange, String.class), ""));
+          String html = Objects.toString(text.evaluate(exchange, String.class), "");
+          Texts texts = Texts.of(exchange);
+          return texts == null ? html : texts.remember(new Piece.Value(html, Piece.Kind.HTML));
         }
       };
     }

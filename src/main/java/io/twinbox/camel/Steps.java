@@ -1,7 +1,9 @@
 package io.twinbox.camel;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.camel.CamelContext;
 import org.apache.camel.component.language.LanguageEndpoint;
@@ -15,6 +17,8 @@ import org.apache.camel.model.ProcessorDefinitionHelper;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
+import org.apache.camel.model.SetPropertyDefinition;
+import org.apache.camel.model.SetVariableDefinition;
 import org.apache.camel.model.SetVariablesDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.TryDefinition;
@@ -67,6 +71,26 @@ public final class Steps {
       return several.getHeaders();
     }
     return step instanceof SetHeaderDefinition header ? List.of(header) : List.of();
+  }
+
+  /** Returns the headers, variables and properties that a step sets, as "variable.name". */
+  public static Map<String, ExpressionDefinition> assignments(ProcessorDefinition<?> step) {
+    Map<String, ExpressionDefinition> values = new LinkedHashMap<>();
+    headers(step).forEach(set -> values.put("header." + set.getName(), set.getExpression()));
+    if (step instanceof SetVariablesDefinition several) {
+      several.getVariables().forEach(set -> values.putAll(assignments(set)));
+    } else if (step instanceof SetVariableDefinition set) {
+      values.put("variable." + set.getName(), set.getExpression());
+    } else if (step instanceof SetPropertyDefinition set) {
+      values.put("exchangeProperty." + set.getName(), set.getExpression());
+    }
+    return values;
+  }
+
+  /** Returns the expression with which a step sets the body, or nothing. */
+  public static List<ExpressionDefinition> body(ProcessorDefinition<?> step) {
+    // A `to` has an expression if it is a `language:` step.
+    return step.getShortName().matches("setBody|transform|to") ? expressions(step) : List.of();
   }
 
   /** Returns a step's expressions, without those of the steps in it. */

@@ -33,6 +33,8 @@ import org.apache.camel.support.ResourceHelper;
 record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Finding> warnings) {
 
   private static final Pattern BRACES = Pattern.compile("\\{\\{[^{}\\\\]*}}|\\\\?(\\{\\{|}})");
+  private static final Pattern ARITHMETIC =
+      Pattern.compile("(?:\\$\\{[^{}]*)?}(--|\\+\\+)(?= |\\z)");
   private static final Pattern FILE = Pattern.compile("resource:((?:file|classpath):.+)");
   private static final Pattern LANGUAGE = Pattern.compile("language:/*(simple|constant)\\b");
 
@@ -46,6 +48,21 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
     for (ExpressionDefinition expression : Steps.expressions(step)) {
       expression.setExpression(text(expression.getExpression(), expression.getLanguage()));
+      if ("simple".equals(expression.getLanguage())) {
+        noteArithmetic(Steps.text(expression));
+      }
+    }
+  }
+
+  private void noteArithmetic(String text) {
+    Matcher use = ARITHMETIC.matcher(text);
+    // Alone, it is the usual way to count in a header or a variable.
+    if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
+      String problem = "Camel takes `%s` for arithmetic, and changes the number by 1";
+      String remedy = "To print the two signs, write ${val(%s)}.";
+      warnings.add(
+          Finding.at(step, problem.formatted(use.group()), remedy.formatted(use.group(1)))
+              .asNote());
     }
   }
 

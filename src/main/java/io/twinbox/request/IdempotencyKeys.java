@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
+import io.twinbox.camel.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -20,9 +21,8 @@ public final class IdempotencyKeys {
 
   public static final String HEADER = "Idempotency-Key";
 
-  private static final String NAMES = "(?i)(?:idempoten[\\w-]*|request[-_]?id)";
-  private static final Pattern NAME = Pattern.compile(NAMES);
-  private static final Pattern FIELD = Pattern.compile(NAMES + "(?:\"\\s*:\\s*\"?|=|>)[^\"&<]*");
+  private static final Pattern FIELD =
+      Pattern.compile(Texts.KEY_NAME + "(?:\"\\s*:\\s*\"?|=|>)[^\"&<]*");
 
   /** The HTTP client sends other characters as "?" or as a space. */
   private static final CharMatcher SENDABLE =
@@ -36,7 +36,7 @@ public final class IdempotencyKeys {
 
   private static boolean isKey(Header header, String eventKey) {
     String value = header.getValue();
-    return NAME.matcher(header.getName()).find()
+    return Texts.KEY_NAME.matcher(header.getName()).find()
         || value.equals(eventKey)
         || value.startsWith(eventKey)
             && !Character.isLetterOrDigit(value.charAt(eventKey.length()));

@@ -2,7 +2,7 @@ package io.twinbox.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.twinbox.camel.Html;
+import io.twinbox.camel.Texts;
 import io.twinbox.errors.Causes;
 import io.twinbox.request.WithheldValues.Withheld;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ public final class RequestSequence {
     exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
     exchange.setProperty(PROPERTY, this);
     exchange.setProperty(LookupStep.TABLES, (LookupStep.Tables) this::read);
-    Html.turnOn(exchange);
+    Texts.turnOn(exchange);
     WithheldValues.begin(exchange, key);
   }
 
@@ -217,7 +217,7 @@ public final class RequestSequence {
       // The route may have removed all headers. A request without a key could charge twice.
       message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
-      encoded = BodyEncoder.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
+      encoded = RequestValues.send(exchange);
       message.setBody(encoded);
       // With a query in the URI, Camel would send a GET without the body, and nobody would be
       // charged. That is right only if the route has set the query, to look something up.

@@ -1,116 +1,124 @@
 package io.twinbox.request;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.google.common.escape.Escaper;
-import com.google.common.net.PercentEscaper;
+import io.twinbox.camel.Format;
 import io.twinbox.camel.Steps;
 import io.twinbox.camel.Template;
+import io.twinbox.camel.Texts;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+import org.apache.camel.Message;
 import org.apache.camel.model.ProcessorDefinition;
-import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.MethodCallExpression;
+import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.model.language.TypedExpressionDefinition;
+import org.apache.camel.support.ExpressionAdapter;
+import org.apache.camel.support.builder.ExpressionBuilder;
 
 /**
- * Escapes the values that a call's steps put into a URL, or into a form or JSON written as text.
+ * Decides when a call's values are escaped. A URL or a body is escaped by the step that sets it, if
+ * its format is clear, so that later steps can sign or parse it. The rest waits for the request.
  */
-final class RequestValues {
+record RequestValues(CamelContext camel) {
 
-  // Characters without a meaning in their place stay, so that repeated requests look as before.
-  private static final Escaper PATH = new PercentEscaper("-._~!$'()*,:@&=+", false);
-  private static final Escaper QUERY = new PercentEscaper("-._~!$'()*,:@/", false);
-
-  private final CamelContext camel;
-  private final List<ProcessorDefinition<?>> steps;
-  private final EncodedValues encoded;
-
-  RequestValues(CamelContext camel, List<ProcessorDefinition<?>> steps) {
-    this.camel = camel;
-    this.steps = steps;
-    this.encoded = new EncodedValues(steps);
+  void prepare(List<ProcessorDefinition<?>> steps) {
+    boolean sendsForms =
+        steps.stream()
+            .flatMap(step -> Steps.headers(step).stream())
+            .anyMatch(header -> Steps.text(header).contains("x-www-form-urlencoded"));
+    for (ProcessorDefinition<?> step : steps) {
+      Steps.assignments(step).forEach(this::prepareAssignment);
+      Steps.body(step).forEach(body -> prepareBody(body, sendsForms));
+    }
   }
 
-  void escape() {
-    List<SetHeaderDefinition> headers =
-        steps.stream().flatMap(s -> Steps.headers(s).stream()).toList();
-    for (SetHeaderDefinition header : headers) {
-      switch (String.valueOf(header.getName()).toLowerCase(Locale.ROOT)) {
-        case "camelhttppath" -> escape(header.getExpression(), RequestValues::inPath);
-        case "camelhttpuri" -> escape(header.getExpression(), RequestValues::inUri);
-        case "camelhttpquery", "camelhttprawquery" ->
-            escape(header.getExpression(), RequestValues::inQuery);
+  /** Escapes what the steps have left, and returns the body that is sent. */
+  static Object send(Exchange exchange) {
+    Texts texts = Texts.of(exchange);
+    Message message = exchange.getMessage();
+    for (Map.Entry<String, Object> header : message.getHeaders().entrySet()) {
+      header.setValue(texts.header(header.getKey(), header.getValue()));
+    }
+    String contentType = message.getHeader(Exchange.CONTENT_TYPE, String.class);
+    return BodyEncoder.encode(texts.body(message.getBody(), contentType), contentType);
+  }
+
+  private void prepareAssignment(String name, ExpressionDefinition value) {
+    String text = Steps.text(value);
+    Format format = Format.ofHeader(name.replaceFirst("^header\\.", ""));
+    if (value instanceof MethodCallExpression bean) {
+      if ("java.net.URLEncoder".equals(bean.getBeanTypeName())
+          && String.valueOf(bean.getMethod()).startsWith("encode")) {
+        afterwards(value, Texts::encoded);
+      }
+    } else if (isConstant(value)) {
+      afterwards(value, Texts::constant);
+    } else if (format != null && !text.isEmpty()) {
+      switch (value.getLanguage()) {
+        case "simple" -> escape(value, text, format);
+        case "header", "variable" ->
+            escape(value, "${%s.%s}".formatted(value.getLanguage(), text), format);
         default -> {}
       }
     }
-    boolean sendsForms =
-        headers.stream().anyMatch(header -> Steps.text(header).contains("x-www-form-urlencoded"));
-    for (ProcessorDefinition<?> step : steps) {
-      // A `to` has an expression if it is a `language:` step.
-      if (step.getShortName().matches("setBody|transform|to")) {
-        for (ExpressionDefinition body : Steps.expressions(step)) {
-          if (sendsForms && Template.FORM.matcher(Steps.text(body)).lookingAt()) {
-            escape(body, RequestValues::inQuery);
-          } else if (Template.JSON.matcher(Steps.text(body)).lookingAt()) {
-            escape(body, RequestValues::inJson);
+  }
+
+  private void prepareBody(ExpressionDefinition body, boolean sendsForms) {
+    String text = Steps.text(body);
+    Format format = Format.ofStart(text, sendsForms);
+    if (format != null && body.getLanguage().equals("simple")) {
+      escape(body, text, format);
+    } else if (isConstant(body)) {
+      afterwards(body, Texts::constant);
+    } else if (!text.isEmpty()) {
+      afterwards(body, (texts, result) -> texts.earlyBody(result, sendsForms));
+    }
+  }
+
+  private static boolean isConstant(ExpressionDefinition value) {
+    return value != null && value.getExpression() != null && Steps.constant(value) != null;
+  }
+
+  private void escape(ExpressionDefinition value, String text, Format format) {
+    Expression escaped =
+        Template.escaped(camel, camel.resolvePropertyPlaceholders(text).trim(), format);
+    if (value instanceof TypedExpressionDefinition typed && typed.getResultTypeName() != null) {
+      String name = camel.resolvePropertyPlaceholders(typed.getResultTypeName());
+      escaped =
+          ExpressionBuilder.convertToExpression(
+              escaped, camel.getClassResolver().resolveClass(name));
+    }
+    replace(value, escaped);
+  }
+
+  /** In a call, passes each string that the expression returns through the function. */
+  private void afterwards(ExpressionDefinition value, BiFunction<Texts, String, Object> function) {
+    Expression original = value.createExpression(camel);
+    replace(
+        value,
+        new ExpressionAdapter() {
+          @Override
+          public Object evaluate(Exchange exchange) {
+            Object result = original.evaluate(exchange, Object.class);
+            Texts texts = Texts.of(exchange);
+            return texts != null && result instanceof String text
+                ? function.apply(texts, text)
+                : result;
           }
-        }
-      }
-    }
+
+          @Override
+          public String toString() {
+            return original.toString();
+          }
+        });
   }
 
-  /** Hawtio still shows the expression as it is written, but a {@link Template} evaluates it. */
-  private void escape(ExpressionDefinition value, Function<String, UnaryOperator<String>> escaper) {
-    String text = Steps.text(value);
-    String language = text.isEmpty() ? "" : value.getLanguage();
-    if (value instanceof TypedExpressionDefinition typed
-        && typed.getResultTypeName() != null
-        && !typed.getResultTypeName().endsWith("String")) {
-      return;
-    }
-    if (language.equals("header") || language.equals("variable")) {
-      value.setExpressionType(
-          new Template(camel, "${%s.%s}".formatted(language, text), escaper, encoded));
-    } else if (language.equals("simple") && Steps.constant(value) == null) {
-      value.setExpressionType(new Template(camel, text, escaper, encoded));
-    }
-  }
-
-  /** A value at the start may be a whole path. */
-  private static UnaryOperator<String> inPath(String before) {
-    return before.isEmpty()
-        ? value -> value.isEmpty() || value.startsWith("/") ? value : segment(value)
-        : inUri(before);
-  }
-
-  /** A value at the start is a whole URI, or its beginning. */
-  private static UnaryOperator<String> inUri(String before) {
-    if (before.isEmpty() || before.contains("?")) {
-      return inQuery(before);
-    }
-    return before.endsWith("/") ? RequestValues::segment : PATH::escape;
-  }
-
-  private static String segment(String value) {
-    if (value.isEmpty() || value.equals(".") || value.equals("..")) {
-      throw new IllegalArgumentException(
-          "A value in the request's path is missing, empty or only dots, which would change the path");
-    }
-    return PATH.escape(value);
-  }
-
-  /** A value at the start is a whole query. */
-  private static UnaryOperator<String> inQuery(String before) {
-    return before.isEmpty() ? UnaryOperator.identity() : QUERY::escape;
-  }
-
-  private static UnaryOperator<String> inJson(String before) {
-    long quotes = before.replaceAll("\\\\.", "").chars().filter(c -> c == '"').count();
-    return quotes % 2 == 0
-        ? UnaryOperator.identity()
-        : value -> new String(JsonStringEncoder.getInstance().quoteAsString(value));
+  /** Hawtio still shows the expression as it is written. */
+  private static void replace(ExpressionDefinition value, Expression expression) {
+    value.setExpressionType(new SimpleExpression(expression));
   }
 }
