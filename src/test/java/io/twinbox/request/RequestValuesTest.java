@@ -78,6 +78,7 @@ class RequestValuesTest extends CallRouteFixture {
           setBody: {simple: {expression: '{"a": "$V"}', resultType: 'byte[]'}} | "\\"" | {"a": "\\""}
           body := {"text": "Hello,\\nthanks $V", "dir": "C:\\\\new"} | "a"   | {"text": "Hello,\\nthanks a", "dir": "C:\\\\new"}
           a := {"text": "Hello,\\nthanks"} ;; body := $A             | 1     | {"text": "Hello,\\nthanks"}
+          split: {simple: '$V', aggregationStrategy: '#class:org.apache.camel.processor.aggregate.GroupedBodyAggregationStrategy', steps: [setBody: {simple: '{"a": "${body}"}'}]} ;; body := {"b": ${body} } | ["\\"", 2] | {"b": [{"a": "\\""}, {"a": "2"}] }
           body := {"items": $V}                                     | [{"a": "b", "c": 1.50}] | {"items": [{"a":"b","c":1.50}]}
           body := {"event": ${body} }                               | "1, 2" | {"event": {"v":"1, 2"} }
           body := {"a": $V, "b": 1}                                 | null  | {"a": null, "b": 1}
@@ -115,7 +116,6 @@ class RequestValuesTest extends CallRouteFixture {
           setVariable: {name: a, constant: '"a": 1,'} ;; body := {$A "b": 2} | 1 | {"a": 1, "b": 2}
           body := {"a": [1${$V == 1 ? ', 2' : ''}]}                  | 1      | {"a": [1, 2]}
           a := ,{"a": "$V"},{"a": 2} ;; body := [${variable.a.substring(1)}] | "b" | [{"a": "b"},{"a": 2}]
-          split: {simple: '$V', aggregationStrategy: '#class:org.apache.camel.processor.aggregate.GroupedBodyAggregationStrategy', steps: [setBody: {simple: '{"a": "${body}"}'}]} ;; body := {"b": ${body} } | ["\\"", 2] | {"b": [{"a": "\\""}, {"a": "2"}] }
           a := k/$V ;; body := {"idempotency_key": "$A", "requestId": "$V"} | 0.00000000 | {"idempotency_key": "k/0E-8", "requestId": "0E-8"}
           a := k/$V ;; body := ${map(idempotency_key, $A)}           | 0.00000000 | {"idempotency_key":"k/0E-8"}
           a := [$V] Your order ;; body := {"a": "$A"}                | "\\""  | {"a": "[\\"] Your order"}
