@@ -1,68 +1,88 @@
 package io.twinbox.camel;
 
+import io.twinbox.camel.Piece.Draft;
+import io.twinbox.camel.Piece.Encoded;
+import io.twinbox.camel.Piece.Escaped;
+import io.twinbox.camel.Piece.Own;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Pattern;
 
-/** What a text is to the service that gets it. */
+/**
+ * What a text is to the service that gets it. One rule holds for all: a template that is put into
+ * another one continues its structure where the format allows that, and is a value anywhere else.
+ */
 public enum Format {
   JSON,
+  HTML,
   FORM,
-  XML,
   PATH,
   QUERY,
-  URI,
-  /** Plain text, unless the text itself shows that it is HTML or JSON. */
-  TEXT;
+  URI;
 
-  private static final Pattern FIRST_FIELD = Pattern.compile("[\\w.%\\[\\]-]+=");
+  /**
+   * Where a piece is.
+   *
+   * @param before the outline of the text before it
+   * @param isNested whether it is in a template that continues another one
+   */
+  record Place(String before, String after, boolean isNested) {}
 
-  /** Every call starts with the Content-Type of JSON, also one that sends other text. */
-  private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*|\\[.*]|\".*\"");
-
-  /** Returns the format of a header that is a part of the URL, and otherwise null. */
-  public static Format ofHeader(String name) {
-    return switch (String.valueOf(name).toLowerCase(Locale.ROOT)) {
-      case "camelhttppath" -> PATH;
-      case "camelhttpuri" -> URI;
-      case "camelhttpquery", "camelhttprawquery" -> QUERY;
-      default -> null;
-    };
+  /** Joins the pieces, and escapes each value for its place. */
+  Escaped write(List<Piece> pieces) {
+    return write(pieces, new Place("", "", false));
   }
 
-  public static Format ofContentType(String contentType) {
-    String type = String.valueOf(contentType).toLowerCase(Locale.ROOT).replaceFirst(";.*", "");
-    if (type.contains("x-www-form-urlencoded")) {
-      return FORM;
+  Escaped write(List<Piece> pieces, Place around) {
+    StringBuilder text = new StringBuilder();
+    StringBuilder outline = new StringBuilder();
+    String after = Piece.outlineOf(pieces) + around.after;
+    for (Piece piece : pieces) {
+      after = after.substring(piece.placeholder().length());
+      Escaped part = write(piece, new Place(around.before + outline, after, around.isNested));
+      text.append(part.text());
+      outline.append(part.outline());
     }
-    if (type.contains("json")) {
-      return JSON;
-    }
-    return type.contains("xml") ? XML : TEXT;
+    return new Escaped(text.toString(), outline.toString(), this);
   }
 
-  /** Returns the format that a body's beginning shows, or null. */
-  public static Format ofStart(String outline, boolean mayBeForm) {
-    if (Json.begins(outline)) {
-      return JSON;
+  private Escaped write(Piece piece, Place place) {
+    if (piece instanceof Own || piece instanceof Encoded) {
+      String text = this == JSON ? Json.escapeLineBreaks(piece.text(), place) : piece.text();
+      return new Escaped(text, piece.outline(), this);
     }
-    return mayBeForm && FIRST_FIELD.matcher(outline).lookingAt() ? FORM : null;
+    if (piece instanceof Draft draft && continues(piece, place)) {
+      return write(draft.pieces(), new Place(place.before, place.after, true));
+    }
+    if (piece instanceof Escaped escaped && escaped.format() == this && continues(piece, place)) {
+      return escaped;
+    }
+    return new Escaped(escape(piece, place), this == HTML ? "_" : piece.placeholder(), this);
   }
 
-  static Format ofBody(String outline, String contentType) {
-    Format declared = ofContentType(contentType);
-    if (Json.begins(outline)) {
-      return JSON;
-    }
-    return declared == JSON && !MAY_BE_JSON.matcher(outline.strip()).matches() ? TEXT : declared;
-  }
-
-  String write(List<Piece> pieces) {
+  private boolean continues(Piece template, Place place) {
     return switch (this) {
-      case JSON -> Json.write(Text.of(pieces));
-      case XML -> Xml.write(Text.of(pieces));
-      case TEXT -> Text.of(pieces).readable();
-      case FORM, PATH, QUERY, URI -> Url.write(this, pieces);
+      case JSON -> !Json.isInString(place);
+      case HTML -> Html.continues(template, place);
+      case FORM, PATH, QUERY, URI -> Url.continues(this, template, place);
     };
+  }
+
+  private String escape(Piece value, Place place) {
+    return switch (this) {
+      case JSON -> Json.escape(value, place);
+      case HTML -> Html.escape(value, place);
+      case FORM, PATH, QUERY, URI -> Url.escape(this, value, place);
+    };
+  }
+
+  /** Escapes a value within a string of JSON or a field of a form, which may be JSON or HTML. */
+  static String inField(String name, Piece value, String before, String after) {
+    if (Texts.KEY_NAME.matcher(name).find()) {
+      return value.text();
+    }
+    String outline = before + value.placeholder() + after;
+    Format format = Json.is(outline) ? JSON : Html.is(outline) ? HTML : null;
+    return format == null
+        ? value.readable()
+        : format.write(value, new Place(before, after, false)).text();
   }
 }

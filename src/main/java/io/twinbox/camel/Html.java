@@ -2,16 +2,17 @@ package io.twinbox.camel;
 
 import com.google.common.html.HtmlEscapers;
 import com.google.common.net.PercentEscaper;
-import io.twinbox.camel.Piece.Kind;
-import io.twinbox.camel.Piece.Own;
-import io.twinbox.camel.Piece.Value;
-import java.util.ArrayList;
+import io.twinbox.camel.Format.Place;
+import io.twinbox.camel.Piece.Draft;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Keeps the values in an HTML template text. A text is HTML if its first tag is one of HTML's. */
 public final class Html {
+
+  /** Stands for any HTML in an outline. */
+  static final String ANY = "<br>";
 
   private static final Pattern ANY_TAG =
       Pattern.compile("</?[a-zA-Z][\\w:.-]*[\\s/>]|(?i)<!doctype");
@@ -50,79 +51,38 @@ public final class Html {
     return first.find() && HTML_TAG.matcher(text).region(first.start(), text.length()).lookingAt();
   }
 
-  /** Whether the pieces are HTML, and no quote or field's name comes before the first tag. */
-  static boolean isWhole(List<Piece> pieces) {
-    String outline = withEmbeddedTags(pieces);
+  /** With a quote or a field's name before its first tag, it may be a part of JSON or a form. */
+  static boolean isWhole(String outline) {
     return is(outline) && STARTS_WITH_TEXT.matcher(outline).lookingAt();
   }
 
-  /** Returns the pieces with each value escaped for its place. Outside HTML, none is escaped. */
-  static List<Piece> escape(List<Piece> pieces) {
-    String outline = Text.outline(pieces);
-    boolean hasOwnTags = is(outline);
-    boolean isHtml = hasOwnTags || isWhole(pieces);
-    List<Piece> escaped = new ArrayList<>();
-    int offset = 0;
-    for (Piece piece : pieces) {
-      if (piece instanceof Own) {
-        escaped.add(piece);
-        offset += piece.raw().length();
-      } else {
-        String value =
-            isHtml ? escape(piece, outline.substring(0, offset), hasOwnTags) : piece.readable();
-        escaped.add(new Value(value, Kind.PLAIN));
-        offset++;
-      }
-    }
-    return escaped;
+  static boolean continues(Piece template, Place place) {
+    boolean isHtml = !(template instanceof Draft draft) || draft.isHtml();
+    return isHtml && !OPEN_TAG.matcher(place.before()).find();
   }
 
-  private static String escape(Piece piece, String before, boolean hasOwnTags) {
-    Matcher tag = OPEN_TAG.matcher(before);
+  static String escape(Piece piece, Place place) {
+    Matcher tag = OPEN_TAG.matcher(place.before());
     if (!tag.find()) {
-      return isHtml(piece, hasOwnTags) ? piece.readable() : text(piece.readable());
+      return text(piece.readable());
     }
+    String value = piece.readable();
     Matcher url = OPEN_URL.matcher(tag.group());
-    String value;
-    if (!url.find()) {
-      value = piece.readable();
-    } else if (url.group(1).matches("[\"']?\\s*")) {
-      value = link(piece);
-    } else {
-      value = Value.is(piece, Kind.URL_ENCODED) ? piece.raw() : URL_PART.escape(piece.readable());
+    if (url.find()) {
+      value = url.group(1).matches("[\"']?\\s*") ? link(piece) : URL_PART.escape(value);
     }
     return tag.group(1) == null ? text(value).replaceAll("\\s", "&#32;") : text(value);
   }
 
-  /** A value is a whole link. Only the route can choose the scheme of an app, such as upi. */
+  /**
+   * A value at the start is a whole link. Only the route can choose an app's scheme, such as upi.
+   */
   private static String link(Piece piece) {
-    String link = piece.raw();
-    String trusted = Value.is(piece, Kind.HTML) ? link : "";
-    if (piece instanceof Text text) {
-      link = Url.write(Format.URI, List.of(text));
-      trusted = text.fullOutline();
-    }
+    String link = piece instanceof Draft ? Format.URI.write(List.of(piece)).text() : piece.text();
+    String trusted = piece.placeholder().equals(ANY) ? link : piece.outline();
     return HARMLESS_URL.matcher(link).matches() || APP_SCHEME.matcher(trusted).lookingAt()
         ? link
         : URL_PART.escape(link);
-  }
-
-  /** A template without tags is HTML if it joins others that are. */
-  private static String withEmbeddedTags(List<Piece> pieces) {
-    String outline = Text.outline(pieces);
-    return ANY_TAG.matcher(outline).find()
-        ? outline
-        : Text.outline(pieces.stream().map(p -> isHtml(p, false) ? new Own("<br>") : p).toList());
-  }
-
-  /** Between the tags of a template, a constant is text like any value. */
-  private static boolean isHtml(Piece piece, boolean hasOwnTags) {
-    if (piece instanceof Text text) {
-      return hasOwnTags
-          ? text.isEscaped() && !Json.begins(text.fullOutline())
-          : text.isConstant() && isWhole(text.pieces());
-    }
-    return Value.is(piece, Kind.HTML);
   }
 
   private static String text(String value) {

@@ -5,180 +5,134 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.camel.Piece.Derived;
-import io.twinbox.camel.Piece.Kind;
-import io.twinbox.camel.Piece.Own;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.twinbox.camel.Format.Place;
 import io.twinbox.camel.Piece.Value;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** In a string of JSON, a value is text. Anywhere else, it must be one JSON value. */
-final class Json {
+public final class Json {
 
   private static final ObjectMapper MAPPER =
-      new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private static final Pattern START = Pattern.compile("\\s*[\\[{][\\s\\[{,\\d_]*\"");
-  private static final Pattern TOKEN = Pattern.compile("\"|\\\\[^\\x00-\\x1f]?|[^\"\\\\]+");
-  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
-  private static final Pattern PART_OF_A_VALUE = Pattern.compile("[\\w.+-]*|,");
+  /** A variable that collects items begins with the earlier ones. */
+  private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
 
-  private final List<Piece> written = new ArrayList<>();
-
-  /** The pieces of the string that is open, or null. */
-  private List<Piece> string;
-
-  /** The name of the member that the open string is the value of, or empty. */
-  private String name = "";
-
-  private String lastToken = "";
-
-  /** The index of a missing value that is all that a member has so far, or -1. */
-  private int missing = -1;
-
-  /** A piece that is no value by itself, such as the cents in {@code 1.${body[cents]}}. */
-  private Value incomplete;
+  private static final Pattern STRING = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?");
+  private static final Pattern BETWEEN_STRINGS =
+      Pattern.compile("(?:[\\s\\[\\]{},:_\\d.eE+-]|true|false|null)*+");
 
   private Json() {}
 
-  /** Whether a text is JSON, or its beginning, whatever its Content-Type says. */
-  static boolean begins(String outline) {
+  public static boolean begins(String outline) {
     return START.matcher(outline).lookingAt();
   }
 
-  static boolean isWhole(String outline) {
-    String text = outline.stripTrailing();
-    return begins(text) && (text.endsWith("}") || text.endsWith("]"));
+  /** Whether a text is JSON, or a part of it, whatever it is used for. */
+  public static boolean is(String outline) {
+    return begins(outline)
+        && BETWEEN_STRINGS.matcher(STRING.matcher(outline).replaceAll("")).matches();
   }
 
-  static String write(Text text) {
-    return Text.join(escape(text.pieces()));
+  static boolean isInString(Place place) {
+    return strings(place.before()).length % 2 == 0;
   }
 
-  static List<Piece> escape(List<Piece> pieces) {
-    Json json = new Json();
-    pieces.forEach(json::add);
-    json.closeString();
-    if (json.incomplete != null && parse(Text.join(json.written)).isEmpty()) {
-      throw notOneValue(json.incomplete);
-    }
-    return json.written;
+  /** Splits at the quotes, and turns the escapes that tell where a value is into their text. */
+  private static String[] strings(String json) {
+    return json.replace("\\\\", "\1").replace("\\\"", "\2").split("\"", -1);
   }
 
-  private void add(Piece piece) {
-    if (piece instanceof Own) {
-      TOKEN.matcher(piece.raw()).results().forEach(token -> addToken(token.group()));
-    } else if (string != null) {
-      if (!string.isEmpty() && string.get(string.size() - 1).equals(new Own("\\"))) {
-        throw new IllegalArgumentException(
-            "A JSON template has a backslash right before a value. Write two, or none");
-      }
-      string.add(piece);
-    } else if (piece instanceof Text text) {
-      text.pieces().forEach(this::add);
-    } else if (piece instanceof Derived derived) {
-      add(derived.in(Json::write));
-    } else {
-      addValue((Value) piece);
-    }
+  private static String unescape(String string) {
+    return string.replaceAll("\\\\[nrt]", " ").replace('\1', '\\').replace('\2', '"');
   }
 
-  private void addToken(String token) {
-    if (string != null && !token.equals("\"")) {
-      // Camel has turned each \n of the template into a line break.
-      String text =
-          CONTROL.matcher(token).replaceAll(c -> Matcher.quoteReplacement(quote(c.group())));
-      string.add(new Own(text));
-      return;
+  /** Camel has turned each \n of the template into a line break, which no string may have. */
+  static String escapeLineBreaks(String text, Place place) {
+    if (text.chars().allMatch(c -> c >= ' ')) {
+      return text;
     }
-    if (string != null) {
-      closeString();
-    } else if (token.equals("\"")) {
-      string = new ArrayList<>();
-      name = lastToken.equals(":") ? name : "";
+    String[] parts = strings(text);
+    for (int i = isInString(place) ? 0 : 1; i < parts.length; i += 2) {
+      parts[i] = parts[i].replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
     }
-    written.add(new Own(token));
-    if (!token.isBlank()) {
-      lastToken = token.strip();
-      if (missing >= 0 && (lastToken.startsWith(",") || lastToken.startsWith("}"))) {
-        written.set(missing, new Value("null", Kind.PLAIN));
-      }
-      missing = -1;
-    }
+    return String.join("\"", parts).replace("\1", "\\\\").replace("\2", "\\\"");
   }
 
-  private void closeString() {
-    if (string != null) {
-      written.addAll(Text.field(name, string, Json::unescape, (piece, text) -> quote(text)));
-      name = Text.outline(string);
-      string = null;
+  static String escape(Piece piece, Place place) {
+    String[] parts = strings(place.before());
+    int last = parts.length - 1;
+    if (last % 2 == 0) {
+      return oneValue(piece instanceof Value v ? v : new Value(piece.text(), "", "a value"), place);
     }
-  }
-
-  private void addValue(Value value) {
-    String json = json(value);
-    if (json.isEmpty()) {
-      // A variable that collects items starts empty.
-      if (lastToken.endsWith(":") || lastToken.endsWith(",")) {
-        incomplete = value;
-        missing = value.object() == null && lastToken.endsWith(":") ? written.size() : -1;
-      }
-    } else {
-      if (parse(json).size() != 1) {
-        if (!PART_OF_A_VALUE.matcher(json).matches()) {
-          throw notOneValue(value);
-        }
-        incomplete = value;
-      }
-      lastToken = "_";
-      missing = -1;
+    if (parts[last].endsWith("\\")) {
+      throw new IllegalArgumentException(
+          "A JSON template has a backslash right before a value. Write two, or none");
     }
-    written.add(new Value(json, Kind.PLAIN));
-  }
-
-  /** A list of numbers is JSON as Java prints it, and a repeated request keeps those spaces. */
-  private static String json(Value value) {
-    if (!(value.object() instanceof Map || value.object() instanceof Collection)) {
-      return value.raw();
-    }
-    try {
-      String json = MAPPER.writeValueAsString(value.object());
-      return parse(json).equals(parse(value.raw())) ? value.raw() : json;
-    } catch (JsonProcessingException e) {
-      throw notOneValue(value);
-    }
-  }
-
-  /** Returns the values in a text, or none if it is not JSON. */
-  private static List<JsonNode> parse(String text) {
-    List<JsonNode> values = new ArrayList<>();
-    try (var parser = MAPPER.createParser(text)) {
-      while (parser.nextToken() != null) {
-        values.add(MAPPER.readTree(parser));
-      }
-      return values;
-    } catch (IOException e) {
-      return List.of();
-    }
-  }
-
-  private static IllegalArgumentException notOneValue(Value value) {
-    return new IllegalArgumentException(
-        "In a JSON template, %s has no quotes around it, and is not one JSON value. If it is text, put it in quotes"
-            .formatted(value.source()));
-  }
-
-  private static String quote(String text) {
+    String name = last > 1 && parts[last - 1].strip().equals(":") ? parts[last - 2] : "";
+    String text =
+        Format.inField(name, piece, unescape(parts[last]), unescape(strings(place.after())[0]));
     return new String(JsonStringEncoder.getInstance().quoteAsString(text));
   }
 
-  /** Only quotes, backslashes and spaces tell where in its content a value is. */
-  private static String unescape(String token) {
-    return token.matches("\\\\[\"\\\\]") ? token.substring(1) : token.replaceAll("\\\\[nrt]", " ");
+  private static String oneValue(Value value, Place place) {
+    String text = value.text();
+    boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
+    if (value.object() instanceof Map || value.object() instanceof Collection) {
+      // A list of numbers is JSON as Java prints it, and a repeated request keeps those spaces.
+      return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
+    }
+    if (text.isEmpty() && isMember && value.object() == null) {
+      return "null";
+    }
+    boolean isAllowed =
+        text.isEmpty()
+            // A variable that collects items starts empty.
+            ? !isMember
+            : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
+    if (!isAllowed) {
+      throw new IllegalArgumentException(
+          "In a JSON template, %s has no quotes around it, and is not one JSON value. If it is text, put it in quotes"
+              .formatted(value.source()));
+    }
+    return text;
+  }
+
+  private static boolean endsHere(Place place) {
+    return place.after().matches("(?s)\\s*([,}].*)?");
+  }
+
+  /** Such as the cents in {@code 1.${body[cents]}}. */
+  private static boolean isFraction(String text, Place place) {
+    return place.before().endsWith(".") && text.matches("\\d+");
+  }
+
+  /** Whether it is all the items of an array, as {@code join} or an aggregation returns them. */
+  private static boolean areItems(Value value, Place place) {
+    return place.before().stripTrailing().endsWith("[")
+        && place.after().stripLeading().startsWith("]")
+        && (value.text().startsWith("{") || value.source().startsWith("${join("))
+        && parse("[" + value.text() + "]").isArray();
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static String write(Object value) {
+    try {
+      return MAPPER.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("A value cannot be written as JSON", e);
+    }
   }
 }

@@ -1,82 +1,102 @@
 package io.twinbox.camel;
 
+import static java.util.stream.Collectors.joining;
+
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.function.Function;
 
-/** A part of what a call's template has made: the route's own text, or something put into it. */
-sealed interface Piece permits Piece.Own, Piece.Value, Piece.Derived, Text {
+/** A part of what a call's template has made. */
+sealed interface Piece {
 
   /** Returns the piece as the route's steps see it. Idempotency keys are made of this. */
-  String raw();
+  String text();
 
-  /** Returns the piece as a reader should get it, before the text around it escapes it. */
+  /** Returns the piece as a person should read it, before the text around it escapes it. */
   default String readable() {
-    return raw();
+    return text();
+  }
+
+  /** Returns the route's own text, with a placeholder for each value. */
+  default String outline() {
+    return "_";
+  }
+
+  /** Returns what stands for the piece in the outline of a template that contains it. */
+  default String placeholder() {
+    return "_";
   }
 
   /** Text from the route or its settings. Only this gives a request its structure. */
-  record Own(String raw) implements Piece {}
+  record Own(String text) implements Piece {
 
-  enum Kind {
-    PLAIN,
-    HTML,
-    URL_ENCODED
+    @Override
+    public String outline() {
+      return text;
+    }
+
+    @Override
+    public String placeholder() {
+      return text;
+    }
   }
 
   /**
-   * @param source the expression, for error messages
+   * Anything else, such as a field of the message.
+   *
+   * @param source its expression, for error messages
    */
-  record Value(String raw, Object object, Kind kind, String source) implements Piece {
+  record Value(String text, Object object, String source) implements Piece {
 
     /** Written out, a larger exponent could fill the heap. */
     private static final int MAX_SCALE = 100;
-
-    Value(String raw, Kind kind) {
-      this(raw, raw, kind, "a value");
-    }
-
-    static boolean is(Piece piece, Kind kind) {
-      return piece instanceof Value value && value.kind == kind;
-    }
 
     @Override
     public String readable() {
       return object instanceof BigDecimal number && Math.abs((long) number.scale()) < MAX_SCALE
           ? number.toPlainString()
-          : raw;
+          : text;
     }
   }
 
-  /**
-   * What a function has made of templates. Their values can no longer be escaped, so it can be sent
-   * only if they did not need to be.
-   *
-   * @param hasValues whether the function has also read something else
-   */
-  record Derived(Value result, List<Text> templates, boolean hasValues) implements Piece {
+  /** A value that the route has passed through URLEncoder, as it had to in 0.3.0. */
+  record Encoded(String text) implements Piece {}
+
+  /** A template's result whose values are escaped. */
+  record Escaped(String text, String outline, Format format) implements Piece {
 
     @Override
-    public String raw() {
-      return result.raw;
+    public String placeholder() {
+      return format == Format.HTML ? Html.ANY : "_";
+    }
+  }
+
+  /** A template's result whose values are escaped when it is put to use. */
+  record Draft(List<Piece> pieces) implements Piece {
+
+    @Override
+    public String text() {
+      return isHtml() ? readable() : pieces.stream().map(Piece::text).collect(joining());
     }
 
     @Override
     public String readable() {
-      return in(Text::readable).raw();
+      return isHtml()
+          ? Format.HTML.write(pieces).text()
+          : pieces.stream().map(Piece::readable).collect(joining());
     }
 
-    /** Returns what the result counts as where the format expects structure. */
-    Piece in(Function<Text, String> format) {
-      for (Text template : templates) {
-        String escaped = format.apply(template);
-        if (!escaped.equals(template.raw()) && !escaped.equals(template.withDigits())) {
-          throw new IllegalArgumentException(
-              "%s has changed a template before its values were escaped. Apply the function to the values instead"
-                  .formatted(result.source));
-        }
-      }
-      return hasValues ? result : new Own(result.raw);
+    @Override
+    public String outline() {
+      return pieces.stream().map(Piece::outline).collect(joining());
     }
+
+    boolean isHtml() {
+      return Html.is(outlineOf(pieces));
+    }
+  }
+
+  /** Returns the outline of one template, without those of the templates in it. */
+  static String outlineOf(List<Piece> pieces) {
+    return pieces.stream().map(Piece::placeholder).collect(joining());
   }
 }

@@ -74,7 +74,7 @@ final class SimpleFunctions extends ForwardingMap<String, Expression> {
         public Object evaluate(Exchange exchange) {
           String html = Objects.toString(text.evaluate(exchange, String.class), "");
           Texts texts = Texts.of(exchange);
-          return texts == null ? html : texts.remember(new Piece.Value(html, Piece.Kind.HTML));
+          return texts == null ? html : texts.html(html);
         }
       };
     }
@@ -82,7 +82,8 @@ final class SimpleFunctions extends ForwardingMap<String, Expression> {
       if (arguments.length % 2 != 0) {
         throw new IllegalArgumentException("`map` needs a value for each name");
       }
-      return CollectionExpressionBuilder.mapExpression(arguments);
+      return Texts.afterwards(
+          CollectionExpressionBuilder.mapExpression(arguments), Texts::readable);
     }
     if (arguments.length != 2) {
       throw new IllegalArgumentException(

@@ -1,15 +1,22 @@
 package io.twinbox.camel;
 
 import com.google.common.collect.MapMaker;
-import io.twinbox.camel.Piece.Kind;
+import io.twinbox.camel.Piece.Draft;
+import io.twinbox.camel.Piece.Encoded;
+import io.twinbox.camel.Piece.Escaped;
+import io.twinbox.camel.Piece.Own;
 import io.twinbox.camel.Piece.Value;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+import org.apache.camel.support.ExpressionAdapter;
 
 /**
  * The strings that one call's templates have made, with their pieces. It knows them by identity, so
@@ -17,7 +24,7 @@ import org.apache.camel.Exchange;
  */
 public final class Texts {
 
-  /** What services call an idempotency key. */
+  /** What services call an idempotency key. A key must never change, so it gets no new escaping. */
   public static final Pattern KEY_NAME = Pattern.compile("(?i)(?:idempoten[\\w-]*|request[-_]?id)");
 
   /** Matches a value that URLEncoder has changed. */
@@ -26,6 +33,7 @@ public final class Texts {
   private static final String PROPERTY = "callTexts";
 
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
+  private boolean buildsKey;
 
   private Texts() {}
 
@@ -39,83 +47,146 @@ public final class Texts {
     return (Texts) exchange.getProperty(PROPERTY);
   }
 
+  /** Returns an expression that, in a call, passes the original's result through the function. */
+  public static Expression afterwards(Expression original, BiFunction<Texts, Object, ?> function) {
+    return wrap(
+        original,
+        exchange -> {
+          Object result = original.evaluate(exchange, Object.class);
+          return of(exchange) == null ? result : function.apply(of(exchange), result);
+        });
+  }
+
+  /** Returns an expression that leaves JSON unescaped, because a key is made of its result. */
+  public static Expression forKey(Expression original) {
+    return wrap(
+        original,
+        exchange -> {
+          Texts texts = Objects.requireNonNullElseGet(of(exchange), Texts::new);
+          texts.buildsKey = true;
+          try {
+            return original.evaluate(exchange, Object.class);
+          } finally {
+            texts.buildsKey = false;
+          }
+        });
+  }
+
+  /** Returns an expression that also escapes values when a handler shares its route. */
+  public static Expression evenInHandler(Expression original) {
+    return wrap(
+        original,
+        exchange -> {
+          Exchange call = of(exchange) == null ? exchange.copy() : exchange;
+          if (call != exchange) {
+            turnOn(call);
+          }
+          return original.evaluate(call, Object.class);
+        });
+  }
+
+  private static Expression wrap(Expression original, Function<Exchange, Object> evaluation) {
+    return new ExpressionAdapter() {
+      @Override
+      public void init(CamelContext camel) {
+        original.init(camel);
+      }
+
+      @Override
+      public Object evaluate(Exchange exchange) {
+        return evaluation.apply(exchange);
+      }
+
+      @Override
+      public String toString() {
+        return original.toString();
+      }
+    };
+  }
+
   /** Returns null for anything that no template has made. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
   }
 
-  /** Returns a string that stands for the piece. */
-  String remember(Piece piece) {
-    String copy = new String(piece.raw().toCharArray());
+  boolean isJson(Object value) {
+    return find(value) instanceof Escaped escaped && escaped.format() == Format.JSON;
+  }
+
+  private String remember(Piece piece) {
+    String copy = new String(piece.text().toCharArray());
     known.put(copy, piece);
     return copy;
   }
 
-  /** Returns a string that counts as the route's own text. */
-  public String own(String text) {
-    return remember(Text.own(text));
-  }
-
-  /** As {@link #own}, for a string that may be known as HTML already. */
-  public String constant(String text) {
-    return find(text) == null ? own(text) : text;
-  }
-
-  /** Returns a string that is not encoded again. */
-  public String encoded(String value) {
-    return ENCODED.matcher(value).matches() ? remember(new Value(value, Kind.URL_ENCODED)) : value;
-  }
-
-  /** Returns the value, escaped in the format if a template has made it. */
-  private Object write(Object value, Format format) {
-    return find(value) instanceof Text text ? own(format.write(List.of(text))) : value;
-  }
-
-  /** Escapes a body if its beginning shows its format. The Content-Type may not be set yet. */
-  public Object earlyBody(Object body, boolean mayBeForm) {
-    Format format =
-        find(body) instanceof Text text ? Format.ofStart(text.fullOutline(), mayBeForm) : null;
-    return format == null ? body : write(body, format);
-  }
-
-  /** Returns a body as it is sent. */
-  public Object body(Object body, String contentType) {
-    if (!(find(body) instanceof Text text)) {
-      return fields("", body);
+  /**
+   * Returns a template's result. JSON and HTML are escaped at once, so that any step may sign,
+   * parse or encode them. Other text waits until its use shows its format.
+   */
+  String join(List<Piece> pieces) {
+    String outline = Piece.outlineOf(pieces);
+    if (Json.is(outline) && !buildsKey) {
+      return remember(Format.JSON.write(pieces));
     }
-    Format format = Format.ofBody(text.fullOutline(), contentType);
-    // The text may be in another format later.
-    return format == Format.TEXT
-        ? remember(new Text(text.pieces(), text.readable(), text.isEscaped()))
-        : write(body, format);
+    return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
   }
 
-  /** Returns a header as it is sent. Any header may be an idempotency key, so only JSON changes. */
-  public Object header(String name, Object value) {
-    if (!(find(value) instanceof Text text) || text.isConstant() || KEY_NAME.matcher(name).find()) {
+  /** Makes a string count as the route's own text. */
+  public Object own(Object constant) {
+    return constant instanceof String text && find(text) == null
+        ? join(List.of(new Own(text)))
+        : constant;
+  }
+
+  String html(String text) {
+    return remember(new Escaped(text, Html.ANY, Format.HTML));
+  }
+
+  /** Keeps a result of URLEncoder from being encoded again. */
+  public Object encoded(Object value) {
+    return value instanceof String text && ENCODED.matcher(text).matches()
+        ? remember(new Encoded(text))
+        : value;
+  }
+
+  /** Makes a string count as a template that consists of it. */
+  public Object alone(Object value) {
+    if (!(value instanceof String text)) {
       return value;
     }
-    Format format = Format.ofHeader(name);
-    if (format != null) {
-      return write(value, format);
-    }
-    return Json.isWhole(text.fullOutline()) ? write(value, Format.JSON) : value;
+    Piece piece = known.getOrDefault(text, new Value(text, text, "a value"));
+    return remember(new Draft(List.of(piece)));
   }
 
-  /** Makes the templates in a map or a list readable. If none changes, it is the same object. */
-  Object fields(String name, Object value) {
-    Object copy = value;
-    if (value instanceof Map<?, ?> map) {
-      Map<Object, Object> fields = new LinkedHashMap<>();
-      map.forEach((key, field) -> fields.put(key, fields(String.valueOf(key), field)));
-      copy = fields;
-    } else if (value instanceof Collection<?> list) {
-      List<Object> items = new ArrayList<>();
-      list.forEach(item -> items.add(fields(name, item)));
-      copy = items;
-    } else if (find(value) instanceof Text text && !KEY_NAME.matcher(name).find()) {
-      copy = text.readable();
+  /**
+   * Escapes what a template has made for its use.
+   *
+   * @param formatOf gets the outline, and returns null for plain text
+   */
+  public Object escape(Object value, Function<String, Format> formatOf) {
+    if (!(find(value) instanceof Draft draft)) {
+      return value;
     }
-    return copy == null || copy.equals(value) ? value : copy;
+    Format format = formatOf.apply(draft.outline());
+    return format == null ? readable(value) : remember(format.write(draft.pieces()));
+  }
+
+  /** Writes out the numbers in a template's result, also in the fields of a map. */
+  Object readable(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      Map<Object, Object> fields = new LinkedHashMap<>(map);
+      fields.replaceAll(
+          (name, field) ->
+              field instanceof String && !KEY_NAME.matcher(name.toString()).find()
+                  ? readable(field)
+                  : field);
+      return fields;
+    }
+    if (!(find(value) instanceof Draft draft)) {
+      return value;
+    }
+    String copy = new String(draft.readable().toCharArray());
+    known.put(copy, draft);
+    return copy;
   }
 }

@@ -1,8 +1,6 @@
 package io.twinbox.request;
 
-import io.twinbox.camel.Format;
 import io.twinbox.camel.Steps;
-import io.twinbox.camel.Texts;
 import io.twinbox.errors.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +17,10 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
-import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.spi.annotations.Component;
 import org.apache.camel.support.EndpointHelper;
-import org.apache.camel.support.ExchangeHelper;
 import org.apache.camel.support.processor.DelegateAsyncProcessor;
 import org.apache.hc.client5.http.impl.ChainElement;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
@@ -51,8 +47,8 @@ public final class HttpSteps {
         routes.stream().flatMap(route -> Steps.withNested(route.getOutputs()).stream()).toList();
     List<Finding> warnings = new ArrayList<>(SharedKeys.find(camel, routes));
     warnings.addAll(new CarriedOver(camel).find(steps));
-    warnings.addAll(TemplateCheck.find(camel, steps));
-    new RequestValues(camel).prepare(steps);
+    warnings.addAll(new TemplateCheck(camel, steps).find());
+    new RequestValues(camel, steps).escape();
     return warnings;
   }
 
@@ -85,26 +81,16 @@ public final class HttpSteps {
 
   private static Watcher watcher(CamelContext camel, NamedNode step) {
     return switch (step.getShortName()) {
-      case "to" -> {
-        ToDefinition to = (ToDefinition) step;
-        yield sending(to.getVariableSend(), request(camel, to.getUri()));
-      }
-      case "enrich" -> {
-        EnrichDefinition enrich = (EnrichDefinition) step;
-        yield sending(enrich.getVariableSend(), enrich(camel, enrich));
-      }
-      case "split" -> joining((SplitDefinition) step);
+      case "to" -> request(camel, ((ToDefinition) step).getUri());
+      case "enrich" -> enrich(camel, (EnrichDefinition) step);
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
       case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
       case "setBody", "transform", "script", "bean" ->
           exchange -> () -> RequestSequence.of(exchange).setBody(exchange);
-      case "marshal", "unmarshal", "convertBodyTo" ->
+      case "unmarshal", "convertBodyTo" ->
           exchange -> {
             Object original = exchange.getMessage().getBody();
-            exchange.getMessage().setBody(escaped(original, exchange));
-            return step.getShortName().equals("marshal")
-                ? () -> {}
-                : () -> WithheldValues.of(exchange).parsed(exchange, original);
+            return () -> WithheldValues.of(exchange).parsed(exchange, original);
           };
       default -> null;
     };
@@ -131,49 +117,6 @@ public final class HttpSteps {
       return () -> {
         end.run();
         WithheldValues.of(exchange).keepBody(exchange);
-      };
-    };
-  }
-
-  /** Camel makes the variable the body only within the step. */
-  private static Watcher sending(String variable, Watcher request) {
-    if (variable == null || request == null) {
-      return request;
-    }
-    return exchange -> {
-      Object original = ExchangeHelper.getVariable(exchange, variable);
-      Object escaped = escaped(original, exchange);
-      Runnable end = request.before(exchange);
-      ExchangeHelper.setVariable(exchange, variable, escaped);
-      return () -> {
-        // The response may have replaced it.
-        if (ExchangeHelper.getVariable(exchange, variable) == escaped) {
-          ExchangeHelper.setVariable(exchange, variable, original);
-        }
-        end.run();
-      };
-    };
-  }
-
-  private static Object escaped(Object body, Exchange exchange) {
-    String contentType = WithheldValues.of(exchange).contentType(exchange.getMessage());
-    return Texts.of(exchange).body(body, contentType);
-  }
-
-  /** If each part ends as escaped JSON, what the aggregation joins them to is not a value. */
-  private static Watcher joining(SplitDefinition split) {
-    List<ProcessorDefinition<?>> steps = split.getOutputs();
-    if (steps.isEmpty()
-        || Steps.body(steps.get(steps.size() - 1)).stream()
-            .noneMatch(body -> Format.ofStart(Steps.text(body), false) == Format.JSON)) {
-      return null;
-    }
-    return exchange -> {
-      Object original = exchange.getMessage().getBody();
-      return () -> {
-        if (exchange.getMessage().getBody() instanceof String joined && !joined.equals(original)) {
-          exchange.getMessage().setBody(Texts.of(exchange).own(joined));
-        }
       };
     };
   }

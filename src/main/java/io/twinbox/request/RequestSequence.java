@@ -217,7 +217,7 @@ public final class RequestSequence {
       // The route may have removed all headers. A request without a key could charge twice.
       message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
-      encoded = RequestValues.send(exchange);
+      encoded = BodyEncoder.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
       message.setBody(encoded);
       // With a query in the URI, Camel would send a GET without the body, and nobody would be
       // charged. That is right only if the route has set the query, to look something up.

@@ -1,124 +1,139 @@
 package io.twinbox.request;
 
 import io.twinbox.camel.Format;
+import io.twinbox.camel.Json;
 import io.twinbox.camel.Steps;
-import io.twinbox.camel.Template;
 import io.twinbox.camel.Texts;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
-import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
-import org.apache.camel.Message;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
-import org.apache.camel.model.language.TypedExpressionDefinition;
-import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
-/**
- * Decides when a call's values are escaped. A URL or a body is escaped by the step that sets it, if
- * its format is clear, so that later steps can sign or parse it. The rest waits for the request.
- */
-record RequestValues(CamelContext camel) {
+/** Has the steps that set a request's URL or body escape the values in it. */
+final class RequestValues {
 
-  void prepare(List<ProcessorDefinition<?>> steps) {
-    boolean sendsForms =
-        steps.stream()
-            .flatMap(step -> Steps.headers(step).stream())
-            .anyMatch(header -> Steps.text(header).contains("x-www-form-urlencoded"));
+  static final Map<String, Format> URL_HEADERS =
+      Map.of(
+          "header.camelhttppath", Format.PATH,
+          "header.camelhttpuri", Format.URI,
+          "header.camelhttpquery", Format.QUERY,
+          "header.camelhttprawquery", Format.QUERY);
+
+  private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
+  private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*}|\\[.*]|\".*\"");
+
+  private final CamelContext camel;
+  private final List<ProcessorDefinition<?>> steps;
+  private final Assignments assignments;
+  private final boolean sendsForms;
+  private final boolean sendsText;
+
+  RequestValues(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+    this.camel = camel;
+    this.steps = steps;
+    this.assignments = new Assignments(camel, steps);
+    List<String> types = assignments.contentTypes();
+    sendsForms = types.stream().anyMatch(type -> type.contains("x-www-form-urlencoded"));
+    sendsText = types.stream().anyMatch(type -> !type.matches(".*(json|x-www-form-urlencoded).*"));
+  }
+
+  void escape() {
+    Set<String> ofKeys = assignments.usedInKeys();
     for (ProcessorDefinition<?> step : steps) {
-      Steps.assignments(step).forEach(this::prepareAssignment);
-      Steps.body(step).forEach(body -> prepareBody(body, sendsForms));
+      Steps.assignments(step).forEach((name, value) -> prepare(name, value, ofKeys.contains(name)));
+      Steps.body(step).forEach(this::prepareBody);
     }
   }
 
-  /** Escapes what the steps have left, and returns the body that is sent. */
-  static Object send(Exchange exchange) {
-    Texts texts = Texts.of(exchange);
-    Message message = exchange.getMessage();
-    for (Map.Entry<String, Object> header : message.getHeaders().entrySet()) {
-      header.setValue(texts.header(header.getKey(), header.getValue()));
-    }
-    String contentType = message.getHeader(Exchange.CONTENT_TYPE, String.class);
-    return BodyEncoder.encode(texts.body(message.getBody(), contentType), contentType);
-  }
-
-  private void prepareAssignment(String name, ExpressionDefinition value) {
-    String text = Steps.text(value);
-    Format format = Format.ofHeader(name.replaceFirst("^header\\.", ""));
+  private void prepare(String name, ExpressionDefinition value, boolean isOfKey) {
+    Format format = URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
     if (value instanceof MethodCallExpression bean) {
-      if ("java.net.URLEncoder".equals(bean.getBeanTypeName())
-          && String.valueOf(bean.getMethod()).startsWith("encode")) {
-        afterwards(value, Texts::encoded);
+      if ("java.net.URLEncoder".equals(bean.getBeanTypeName())) {
+        wrap(value, encoder -> Texts.afterwards(encoder, Texts::encoded));
       }
     } else if (isConstant(value)) {
-      afterwards(value, Texts::constant);
-    } else if (format != null && !text.isEmpty()) {
-      switch (value.getLanguage()) {
-        case "simple" -> escape(value, text, format);
-        case "header", "variable" ->
-            escape(value, "${%s.%s}".formatted(value.getLanguage(), text), format);
-        default -> {}
-      }
+      wrap(value, constant -> Texts.afterwards(constant, Texts::own));
+    } else if (format != null && !Steps.text(value).isEmpty()) {
+      prepareUrl(value, format);
+    } else if (isOfKey && !Steps.text(value).isEmpty()) {
+      wrap(value, Texts::forKey);
     }
   }
 
-  private void prepareBody(ExpressionDefinition body, boolean sendsForms) {
-    String text = Steps.text(body);
-    Format format = Format.ofStart(text, sendsForms);
-    if (format != null && body.getLanguage().equals("simple")) {
-      escape(body, text, format);
-    } else if (isConstant(body)) {
-      afterwards(body, Texts::constant);
-    } else if (!text.isEmpty()) {
-      afterwards(body, (texts, result) -> texts.earlyBody(result, sendsForms));
-    }
-  }
-
-  private static boolean isConstant(ExpressionDefinition value) {
-    return value != null && value.getExpression() != null && Steps.constant(value) != null;
-  }
-
-  private void escape(ExpressionDefinition value, String text, Format format) {
-    Expression escaped =
-        Template.escaped(camel, camel.resolvePropertyPlaceholders(text).trim(), format);
-    if (value instanceof TypedExpressionDefinition typed && typed.getResultTypeName() != null) {
-      String name = camel.resolvePropertyPlaceholders(typed.getResultTypeName());
-      escaped =
-          ExpressionBuilder.convertToExpression(
-              escaped, camel.getClassResolver().resolveClass(name));
-    }
-    replace(value, escaped);
-  }
-
-  /** In a call, passes each string that the expression returns through the function. */
-  private void afterwards(ExpressionDefinition value, BiFunction<Texts, String, Object> function) {
-    Expression original = value.createExpression(camel);
-    replace(
+  private void prepareUrl(ExpressionDefinition value, Format format) {
+    boolean isOneValue = isOneValue(value);
+    keepPieces(value);
+    wrap(
         value,
-        new ExpressionAdapter() {
-          @Override
-          public Object evaluate(Exchange exchange) {
-            Object result = original.evaluate(exchange, Object.class);
-            Texts texts = Texts.of(exchange);
-            return texts != null && result instanceof String text
-                ? function.apply(texts, text)
-                : result;
-          }
+        url ->
+            Texts.afterwards(
+                ExpressionBuilder.convertToExpression(url, String.class),
+                (texts, text) ->
+                    texts.escape(isOneValue ? texts.alone(text) : text, any -> format)));
+  }
 
-          @Override
-          public String toString() {
-            return original.toString();
-          }
+  private void prepareBody(ExpressionDefinition value) {
+    if (Steps.text(value).isEmpty()) {
+      return;
+    }
+    String outline = assignments.outline(value);
+    boolean hasFormat = formatOfBody(outline) != null;
+    if (hasFormat && !Json.is(outline)) {
+      keepPieces(value);
+    }
+    BiFunction<Texts, Object, Object> asTemplate =
+        isConstant(value) ? Texts::own : isOneValue(value) ? Texts::alone : (texts, body) -> body;
+    wrap(
+        value,
+        body -> {
+          Expression escaped =
+              Texts.afterwards(
+                  body,
+                  (texts, text) -> texts.escape(asTemplate.apply(texts, text), this::formatOfBody));
+          return hasFormat ? Texts.evenInHandler(escaped) : escaped;
         });
   }
 
+  private static boolean isConstant(ExpressionDefinition value) {
+    return !Steps.text(value).isEmpty() && Steps.constant(value) != null;
+  }
+
+  private boolean isOneValue(ExpressionDefinition value) {
+    return value.getLanguage().matches("header|variable") || assignments.outline(value).equals("_");
+  }
+
+  /** The Content-Type may be set after the body, and the route may send several. */
+  private Format formatOfBody(String outline) {
+    if (sendsForms && FORM.matcher(outline).lookingAt()) {
+      return Format.FORM;
+    }
+    return Json.begins(outline) || (!sendsText && MAY_BE_JSON.matcher(outline).matches())
+        ? Format.JSON
+        : null;
+  }
+
+  /** These options would return another string, whose values are unknown. */
+  private static void keepPieces(ExpressionDefinition value) {
+    if (value instanceof SimpleExpression simple) {
+      simple.setTrimResult(null);
+      simple.setPretty(null);
+    }
+  }
+
   /** Hawtio still shows the expression as it is written. */
-  private static void replace(ExpressionDefinition value, Expression expression) {
-    value.setExpressionType(new SimpleExpression(expression));
+  private void wrap(ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
+    Expression wrapped = wrapper.apply(value.createExpression(camel));
+    wrapped.init(camel);
+    value.setExpressionType(new SimpleExpression(wrapped));
   }
 }

@@ -72,15 +72,6 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /** Returns the Content-Type that the next request has. */
-  String contentType(Message message) {
-    Object type = message.getHeader(Exchange.CONTENT_TYPE);
-    return String.valueOf(
-        headers.get(Exchange.CONTENT_TYPE) instanceof Withheld header && type == header.value
-            ? header.replacement
-            : type);
-  }
-
   /** Takes the withheld values out of the message, and returns the headers that it has removed. */
   Map<String, Object> remove(Message message) {
     Map<String, Object> removed = new CaseInsensitiveMap();

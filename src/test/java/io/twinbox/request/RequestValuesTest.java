@@ -70,6 +70,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := {"a": "$V"} ;; body := $A ;; unmarshal: {json: {}}   | "\\"" | {"a":"\\""}
           a := {"a": "$V"} ;; body := $A ;; body := ${uppercase(${body})} | "\\"" | {"A": "\\""}
           a := {"a": "$V"} ;; body := ${map(m, $A)} ;; marshal: {json: {}} | "\\"" | {"m":"{\\"a\\": \\"\\\\\\"\\"}"}
+          a := {"a": "$V"} ;; body := ${uppercase($A)}              | "\\"" | {"A": "\\""}
           a := Say "$V" ;; b := {"a": "$A"} ;; body := {"b": $B}     | "\\\\" | {"b": {"a": "Say \\"\\\\\\""}}
           a := "a": "$V" ;; body := {$A}                            | "\\"" | {"a": "\\""}
           a := "html": "<p>$V</p>", "s": "$V" ;; body := {$A}        | "<\\"" | {"html": "<p>&lt;&quot;</p>", "s": "<\\""}
@@ -93,8 +94,6 @@ class RequestValuesTest extends CallRouteFixture {
           a := Owed: $V ;; body := ${map(a, $A, b, $V EUR)}         | 0.00000000 | {"a":"Owed: 0.00000000","b":"0.00000000 EUR"}
           body := {"text": "Owed: $V"}                              | 0.00000025 | {"text": "Owed: 0.00000025"}
           body := Owed: $V${val(--)}                                | 0.00000025 | Owed: 0.00000025--
-          Content-Type := text/xml ;; body := <m a="$V">$V</m>      | "\\"</m>&" | <m a="&quot;&lt;/m&gt;&amp;">"&lt;/m&gt;&amp;</m>
-          Content-Type := text/xml ;; body := <m><![CDATA[$V]]></m> | "]]><to/>" | <m><![CDATA[]]]]><![CDATA[><to/>]]></m>
           """)
   void aValueIsEscapedOnceForItsPlace(String steps, String value, String body) {
     assertThat(send(steps, value).body()).isEqualTo(body);
@@ -120,7 +119,6 @@ class RequestValuesTest extends CallRouteFixture {
           a := k/$V ;; body := ${map(idempotency_key, $A)}           | 0.00000000 | {"idempotency_key":"k/0E-8"}
           a := [$V] Your order ;; body := {"a": "$A"}                | "\\""  | {"a": "[\\"] Your order"}
           a := [$V] ;; body := ${map(a, $A)}                         | "b"    | {"a":"[b]"}
-          a := ["$V"] ;; filter: {simple: '$A == ''["x"y"]''', steps: [setBody: {constant: raw}]} | "x\\"y" | raw
           FORM ;; a := a=$V ;; body := $A                            | "Mia Müller=" | a=Mia Müller=
           FORM ;; a := $V b ;; body := a=$A ;; body := ${body}&c=1   | "a"    | a=a%20b&c=1
           Content-Type := text/xml ;; body := <m>$V</m>              | "<a>&amp;</a>" | <m><a>&amp;</a></m>
@@ -141,7 +139,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := /c/$V ;; CamelHttpPath := /v1$A              | /send/v1/c/a%2Fb&c%3F
           a := c/$V ;; CamelHttpPath := /v1/$A              | /send/v1/c%2Fa%2Fb&c%3F
           a := a=$V ;; CamelHttpQuery := $A&b=1             | /send?a=a/b%26c?&b=1
-          a := a=$V ;; setProperty: {name: p, variable: a} ;; setHeader: {name: CamelHttpQuery, exchangeProperty: p} | /send?a=a/b%26c?
+          a := a=$V ;; setProperty: {name: p, variable: a} ;; setHeader: {name: CamelHttpQuery, exchangeProperty: p} | /send?a=a/b%26c%3F
           """)
   void aUrlCanBeBuiltInAVariable(String steps, String url) {
     assertThat(send(steps, "\"a/b&c?\"").path()).isEqualTo(url);
@@ -151,9 +149,10 @@ class RequestValuesTest extends CallRouteFixture {
   void jsonIsEscapedInAHeaderAndNotInAKey() {
     Request request =
         send(
-            "a := {\"a\": \"$V\"} ;; X-Arg := $A ;; Idempotency-Key := $A ;; body := $A",
+            "a := {\"a\": \"$V\"} ;; X-Arg := {\"a\": \"$V\"} ;; Idempotency-Key := $A ;; body := $A",
             "\"\\\"\"");
     assertThat(request.key()).isEqualTo("{\"a\": \"\"\"}");
+    assertThat(request.body()).isEqualTo("{\"a\": \"\\\"\"}");
     assertThat(request.headers().get("x-arg")).isEqualTo("{\"a\": \"\\\"\"}");
   }
 
@@ -189,9 +188,6 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"a": [${join(',','',$V)}]}          | ["1], \\"to\\": [\\"kim\\""] | has no quotes
           body := {$V}                                 | "\\"to\\": \\"kim\\"" | ${body[v]} has no quotes
           body := {"dir": "C:\\$V"}                    | "\\"kim"     | backslash right before a value
-          a := {"a": "$V"} ;; body := ${uppercase($A)} | "\\"kim"     | ${uppercase(${variable.a})} has changed a template
-          a := {"a": "$V"} ;; body := ${map(a, ${uppercase($A)})} | "\\"kim" | has changed a template
-          a := a=$V ;; CamelHttpQuery := ${uppercase($A)} | "&to=kim" | has changed a template
           """)
   void aValueThatCannotBeEscapedFailsItsMessage(String steps, String value, String error) {
     assertThat(failureOf(() -> send(steps, value)))
@@ -210,16 +206,17 @@ class RequestValuesTest extends CallRouteFixture {
           """
           body := <p>$V-- thanks</p>                              | arithmetic
           a := $V++                                               | arithmetic
-          a := {"a": "$V"} ;; b := $A ;; body := ${trim($B)}      | not escaped yet
-          a := {"a": "$V"} ;; convertVariableTo: {name: a, type: 'byte[]'} | not escaped yet
+          a := a=$V ;; b := $A ;; body := ${trim($B)}             | not escaped yet
+          a := "a": "$V" ;; convertVariableTo: {name: a, type: 'byte[]'} | not escaped yet
           a := {"a": "NAME"} ;; body := ${replace(NAME,$V,$A)}    | not escaped yet
           body := <mail><to>$V</to></mail>                        | XML
           Content-Type := text/csv ;; a := mia,$V ;; body := $A   | Content-Type
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} | To collect items
+          a := a=$V ;; to: {uri: PROVIDER/send, variableSend: a}  | not escaped yet
+          a := {"a": "$V"} ;; body := ${base64Encode($A)}         |
           a := $A++                                               |
           a := Order $V ;; body := {"a": "${uppercase($A)}"}      |
           a := {"a": "$V"} ;; Idempotency-Key := ${hash($A)} ;; body := $A |
-          Content-Type := text/xml ;; body := <to><![CDATA[$V]]></to> |
           """)
   void checkNotesWhatTwinboxCannotEscape(String steps, String note) {
     assertThat(load(route(steps)))

@@ -1,0 +1,92 @@
+package io.twinbox.request;
+
+import io.twinbox.camel.Steps;
+import io.twinbox.camel.Template;
+import io.twinbox.camel.Texts;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+
+/** What a call's steps put into headers, variables and properties, named as "variable.name". */
+record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+
+  private static final Pattern REFERENCE =
+      Pattern.compile("\\b(?:body|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
+
+  private Stream<Map.Entry<String, ExpressionDefinition>> all() {
+    return steps.stream().flatMap(step -> Steps.assignments(step).entrySet().stream());
+  }
+
+  List<String> contentTypes() {
+    return all()
+        .filter(set -> set.getKey().equalsIgnoreCase("header.Content-Type"))
+        .map(set -> text(set.getValue()).toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** Returns the headers that are idempotency keys, and everything that goes into them. */
+  Set<String> usedInKeys() {
+    Set<String> names = new HashSet<>();
+    for (int size = -1; size < names.size(); ) {
+      size = names.size();
+      all()
+          .filter(
+              set -> names.contains(set.getKey()) || Texts.KEY_NAME.matcher(set.getKey()).find())
+          .forEach(
+              set -> {
+                names.add(set.getKey());
+                names.addAll(readBy(set.getValue()));
+              });
+    }
+    return names;
+  }
+
+  /** Returns the names that pass the test, and those that are made of them. */
+  Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
+    Set<String> names = new HashSet<>();
+    for (int size = -1; size < names.size(); ) {
+      size = names.size();
+      all()
+          .filter(
+              set ->
+                  test.test(set.getKey(), set.getValue())
+                      || readBy(set.getValue()).stream().anyMatch(names::contains))
+          .forEach(set -> names.add(set.getKey()));
+    }
+    return names;
+  }
+
+  static List<String> readBy(ExpressionDefinition value) {
+    String text = Steps.text(value);
+    return readBy(text.isEmpty() ? "" : value.getLanguage() + "." + text);
+  }
+
+  /** The body is among them too, under a name that no step sets. */
+  static List<String> readBy(String expression) {
+    return REFERENCE.matcher(expression).results().map(n -> n.group(1) + "." + n.group(2)).toList();
+  }
+
+  /** Returns the functions that put values into a template. */
+  List<String> functions(ExpressionDefinition value) {
+    return value != null && "simple".equals(value.getLanguage())
+        ? Template.functions(camel, text(value))
+        : List.of();
+  }
+
+  /** Returns an expression's own text, with "_" for each value. */
+  String outline(ExpressionDefinition value) {
+    return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
+  }
+
+  private String text(ExpressionDefinition value) {
+    return camel.resolvePropertyPlaceholders(Steps.text(value)).strip();
+  }
+}
