@@ -49,6 +49,10 @@ public final class Steps {
     return StringHelper.before(uri, "?", uri).replace("://", ":");
   }
 
+  public static List<ProcessorDefinition<?>> of(List<RouteDefinition> routes) {
+    return routes.stream().flatMap(route -> withNested(route.getOutputs()).stream()).toList();
+  }
+
   public static List<ProcessorDefinition<?>> withNested(List<ProcessorDefinition<?>> steps) {
     List<ProcessorDefinition<?>> all = new ArrayList<>();
     ProcessorDefinitionHelper.filterTypeInOutputs(steps, ProcessorDefinition.class)

@@ -5,7 +5,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.TopicCheck;
+import io.twinbox.handler.FolderCheck;
 import io.twinbox.reconcile.Pair;
 import io.twinbox.reconcile.TotalsCheck;
 import io.twinbox.topictest.GivenRows;
@@ -84,7 +84,7 @@ final class CheckCommand implements Callable<Integer> {
       boolean hasTables = !database && local != null && !Folders.tables(folder).isEmpty();
       try (TestDatabase tables = hasTables ? devServer.database(local, folder, remarks) : null) {
         if (fix) {
-          TopicCheck.fix(folder, out::println);
+          FolderCheck.fix(folder, out::println);
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
@@ -129,7 +129,7 @@ final class CheckCommand implements Callable<Integer> {
       return TopicTests.check(folder, new Databases(environment).primary(), warnings);
     }
     if (local == null) {
-      return TopicCheck.check(folder, null, warnings);
+      return FolderCheck.check(folder, null, warnings);
     }
     if (tables != null) {
       return TopicTests.checkWithTables(folder, tables, warnings);
@@ -137,7 +137,7 @@ final class CheckCommand implements Callable<Integer> {
     if (Folders.hasHandler(folder)) {
       notChecked(folder, "the handler's SQL", "there is no " + Folders.TABLES);
     }
-    return TopicCheck.check(folder, null, warnings);
+    return FolderCheck.check(folder, null, warnings);
   }
 
   private void checkQuery(Path folder) throws IOException, InterruptedException {

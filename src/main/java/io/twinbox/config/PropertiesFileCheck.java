@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds mistakes in {@code topic.properties} that Spring does not notice. */
-final class PropertiesFileCheck {
+public final class PropertiesFileCheck {
 
-  static final String FILE = "topic.properties";
+  public static final String FILE = "topic.properties";
 
   /**
    * @param name empty where a new document begins, which may repeat settings
@@ -59,7 +59,7 @@ final class PropertiesFileCheck {
   }
 
   /** Returns the last line that sets this setting, or 1. */
-  static int line(Path file, String name) {
+  public static int line(Path file, String name) {
     return parse(TopicFile.read(file)).stream()
         .filter(setting -> SettingNames.canonical(setting.name()).equals(name))
         .mapToInt(Setting::line)

@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
 /** Turns what Camel throws when it loads a route file into findings with file and line. */
-final class CamelErrors {
+public final class CamelErrors {
 
   private CamelErrors() {}
 
@@ -29,7 +29,7 @@ final class CamelErrors {
   /**
    * @param file the file that was loaded, for errors that name none
    */
-  static List<Finding> findings(String file, Throwable e) {
+  public static List<Finding> findings(String file, Throwable e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof StartupException invalid) {
         return invalid.findings();

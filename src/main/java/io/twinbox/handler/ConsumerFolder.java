@@ -35,8 +35,7 @@ public final class ConsumerFolder {
   private final Map<RouteFile, Part> parts = new EnumMap<>(RouteFile.class);
   private final List<Finding> mistakes = new ArrayList<>();
 
-  /** Those that {@link #guard} has checked. */
-  final List<Statement> statements = new ArrayList<>();
+  private final List<Statement> statements = new ArrayList<>();
 
   /**
    * Reads the folder. Its mistakes are reported by {@link #guard}.
@@ -71,6 +70,20 @@ public final class ConsumerFolder {
         .flatMap(call -> call.files().stream())
         .map(ParsedFile::source)
         .toList();
+  }
+
+  /** Returns the routes that the call reaches, or nothing without a call. */
+  public List<RouteDefinition> callDefinitions() {
+    return parts.containsKey(RouteFile.CALL) ? parts.get(RouteFile.CALL).routes() : List.of();
+  }
+
+  /** Returns the statements that {@link #guard} has checked. */
+  public List<Statement> statements() {
+    return statements;
+  }
+
+  public CamelContext camel() {
+    return camel;
   }
 
   /** Returns the other files that may shape the requests of a folder that has a call. */

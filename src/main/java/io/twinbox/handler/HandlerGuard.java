@@ -85,7 +85,7 @@ class HandlerGuard {
       }
     }
     if (findings.isEmpty() && kind == RouteFile.CALL) {
-      warnings.addAll(HttpSteps.prepare(camel, routes));
+      HttpSteps.prepare(camel, routes);
     }
     return findings;
   }

@@ -95,7 +95,8 @@ class HandlerReload implements CamelContextConfiguration {
     CamelContext trial =
         TopicCamel.create(settings, dataSource, new ApplicationContextBeanRepository(beans));
     findings.addAll(
-        TopicCheck.checkRoutes(trial, topicDir, dataSource, warning -> {}, used -> {}, sql -> {}));
+        TopicCheck.checkRoutes(
+            trial, topicDir, dataSource, warning -> {}, used -> {}, folder -> {}));
     if (findings.isEmpty()) {
       try {
         loader.loadConsumer(camel);

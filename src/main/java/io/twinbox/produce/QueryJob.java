@@ -96,7 +96,7 @@ public final class QueryJob {
   }
 
   /** Begins to read the result of a topic's query. */
-  Pages pages(Progress progress) {
+  public Pages pages(Progress progress) {
     return new Pages(readAhead(), plan.getSchema().getFields(), progress);
   }
 

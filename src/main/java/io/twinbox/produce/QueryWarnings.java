@@ -1,8 +1,12 @@
 package io.twinbox.produce;
 
+import static io.twinbox.produce.Token.SINCE;
+
+import io.twinbox.config.QueryText;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.produce.Select.Use;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,14 +17,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
 
 /**
  * Finds what probably loses or repeats events, by the text of a query alone. In doubt it is silent:
  * a test with several runs can tell.
  */
-final class QueryWarnings {
+public final class QueryWarnings {
 
-  static final String SINCE = "@SINCE|@WATERMARK";
   private static final String UNTIL = "@UNTIL|@LAST";
   private static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
   private static final String UNSTABLE =
@@ -57,6 +61,13 @@ final class QueryWarnings {
       Stream.of("FROM", "WHERE", "HAVING", "QUALIFY")
           .forEach(clause -> conditions.addAll(conditions(select, select.clause(clause))));
     }
+  }
+
+  public static List<Finding> in(Path file, Environment settings) {
+    String text = new QueryText(file, settings).toString();
+    return Script.in(file, text)
+        .map(List::of)
+        .orElseGet(() -> in(file.toString(), new SqlText(text, SqlText.Dialect.BIGQUERY)));
   }
 
   static List<Finding> in(String file, SqlText sql) {
@@ -133,7 +144,7 @@ final class QueryWarnings {
             .filter(
                 use ->
                     !(use.token().is("MAX")
-                        && shareColumn(use.select().trace(use.token().inside()), filter.uses)))
+                        && Use.shareColumn(use.select().trace(use.token().inside()), filter.uses)))
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
@@ -157,7 +168,7 @@ final class QueryWarnings {
 
   /** Whether all rows of a group pass the filter together. */
   private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
-    if (!shareColumn(group, filter.uses)) {
+    if (!Use.shareColumn(group, filter.uses)) {
       return false;
     }
     boolean isRounded = has(filter.uses, ".*_TRUNC|DATE");
@@ -201,7 +212,7 @@ final class QueryWarnings {
     select.sources().forEach((alias, source) -> inherit(source, alias, found));
     for (String clause : List.of("FROM", "WHERE")) {
       for (Condition condition : conditions(select, select.clause(clause))) {
-        if (has(condition.uses, SINCE) && !columns(condition.uses).isEmpty()) {
+        if (has(condition.uses, SINCE) && !Use.columns(condition.uses).isEmpty()) {
           found.put(
               names(condition.tokens).findFirst().map(Token::qualifier).orElse(""), condition);
         }
@@ -255,14 +266,14 @@ final class QueryWarnings {
    */
   private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {
     List<Use> uses = condition.uses;
-    Set<String> columns = columns(uses);
+    Set<String> columns = Use.columns(uses);
     if (columns.isEmpty() || has(uses, SINCE)) {
       return false;
     }
     if (has(uses, "LAST_DAY") || columns.stream().anyMatch(name -> name.matches(PERIOD_END))) {
       return true;
     }
-    if (!shareColumn(uses, range) && !shareColumn(uses, watermark)) {
+    if (!Use.shareColumn(uses, range) && !Use.shareColumn(uses, watermark)) {
       return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
     }
     // Rows that should wait: @until is moved back, or their time is moved ahead.
@@ -307,19 +318,6 @@ final class QueryWarnings {
 
   private static List<String> texts(List<Use> uses) {
     return uses.stream().map(use -> use.token().name()).toList();
-  }
-
-  /** Returns the names of the tables' columns. */
-  static Set<String> columns(List<Use> uses) {
-    return uses.stream()
-        .map(Use::token)
-        .filter(Token::isName)
-        .map(Token::name)
-        .collect(Collectors.toSet());
-  }
-
-  static boolean shareColumn(List<Use> some, List<Use> others) {
-    return !Collections.disjoint(columns(some), columns(others));
   }
 
   private static String written(Token token) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * <p>A subquery cannot be asked for one more row. If its rows become the events, a result of
  * exactly its size counts as cut off. If it only chooses among them, that size is a coincidence.
  */
-final class RowLimit {
+public final class RowLimit {
 
   /**
    * @param isOnResult whether one more row can tell that rows were cut off, and then be dropped
@@ -44,7 +44,7 @@ final class RowLimit {
   private Instant previous = Instant.MIN;
   private Instant newest = Instant.MIN;
 
-  RowLimit(SqlText sql) {
+  public RowLimit(SqlText sql) {
     this.sql = sql;
     Select query = Select.read(sql);
     Select result = query;
@@ -89,8 +89,7 @@ final class RowLimit {
         .forEach(
             (filter, value) -> {
               if (readsNewRows(filter)
-                  && QueryWarnings.shareColumn(
-                      select.trace(List.of(value)), query.trace("EVENT_KEY"))) {
+                  && Use.shareColumn(select.trace(List.of(value)), query.trace("EVENT_KEY"))) {
                 addSuppliers(filter, query, suppliers);
               }
             });
@@ -99,7 +98,7 @@ final class RowLimit {
   private static boolean readsNewRows(Select select) {
     return select.all().stream()
         .flatMap(part -> part.trace(part.clause("WHERE")).stream())
-        .anyMatch(use -> use.token().is(QueryWarnings.SINCE));
+        .anyMatch(use -> use.token().is(Token.SINCE));
   }
 
   /** Whether the query's watermark may come from a subquery in a join. */
@@ -133,14 +132,14 @@ final class RowLimit {
   private static boolean isOrderedByWatermark(Select select, Select query) {
     List<Token> order = select.clause("ORDER");
     List<Token> first = order.subList(0, Token.indexOf(order, token -> token.is(",|ASC|NULLS")));
-    Set<String> columns = QueryWarnings.columns(select.traceKey(first));
+    Set<String> columns = Use.columns(select.traceKey(first));
     return first.stream().noneMatch(token -> token.is("DESC|-"))
         && !columns.isEmpty()
-        && QueryWarnings.columns(query.trace("WATERMARK")).containsAll(columns);
+        && Use.columns(query.trace("WATERMARK")).containsAll(columns);
   }
 
   /** Returns the parts of a query whose LIMIT can hide events, outermost first. */
-  static List<Select> limited(Select query) {
+  public static List<Select> limited(Select query) {
     List<Select> limited = new ArrayList<>();
     addLimited(query, false, new HashSet<>(), limited);
     return limited;
@@ -173,7 +172,7 @@ final class RowLimit {
   }
 
   /** Returns the query to run. It asks for one more row than the LIMIT allows. */
-  String query() {
+  public String query() {
     StringBuilder text = new StringBuilder(sql.toString());
     if (resultLimit != null) {
       text.replace(

@@ -9,23 +9,38 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The outline of a query: its clauses, the queries that it reads, and what its columns are computed
  * from. It accepts any text, and leaves syntax errors to BigQuery. A UNION, or a query in
  * parentheses, is a {@code SELECT *} from its branches.
  */
-final class Select {
+public final class Select {
 
   private static final String CLAUSE = "SELECT|FROM|WHERE|GROUP|HAVING|QUALIFY|WINDOW|ORDER|LIMIT";
 
   /** A token, with the query that has it, and the token after it, if there is one. */
-  record Use(Select select, Token token, Token next) {}
+  public record Use(Select select, Token token, Token next) {
+
+    /** Returns the names of the tables' columns. */
+    public static Set<String> columns(List<Use> uses) {
+      return uses.stream()
+          .map(Use::token)
+          .filter(Token::isName)
+          .map(Token::name)
+          .collect(Collectors.toSet());
+    }
+
+    public static boolean shareColumn(List<Use> some, List<Use> others) {
+      return !Collections.disjoint(columns(some), columns(others));
+    }
+  }
 
   /**
    * @param name empty if it has none
    */
-  record Column(String name, List<Token> value) {}
+  public record Column(String name, List<Token> value) {}
 
   private final Map<String, List<Token>> clauses = new HashMap<>();
   private final Map<String, Select> named;
@@ -41,7 +56,7 @@ final class Select {
   /** The subqueries after IN, each with the token before it. */
   private final Map<Select, Token> filters = new LinkedHashMap<>();
 
-  static Select read(SqlText sql) {
+  public static Select read(SqlText sql) {
     return new Select(Token.read(sql), Map.of());
   }
 
@@ -153,15 +168,15 @@ final class Select {
   }
 
   /** Returns the tokens after a keyword such as WHERE or GROUP, without BY. */
-  List<Token> clause(String keyword) {
+  public List<Token> clause(String keyword) {
     return clauses.getOrDefault(keyword, List.of());
   }
 
-  List<Column> columns() {
+  public List<Column> columns() {
     return columns;
   }
 
-  Map<String, Select> sources() {
+  public Map<String, Select> sources() {
     return sources;
   }
 
@@ -169,7 +184,7 @@ final class Select {
     return filters;
   }
 
-  List<Select> branches() {
+  public List<Select> branches() {
     return branches;
   }
 
@@ -182,7 +197,7 @@ final class Select {
   }
 
   /** Returns this query and all that it uses. */
-  List<Select> all() {
+  public List<Select> all() {
     List<Select> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < all.size(); i++) {
       List<Select> used = all.get(i).inputs();
@@ -193,21 +208,21 @@ final class Select {
   }
 
   /** Returns the tokens that a column of the result is computed from. */
-  List<Use> trace(String column) {
+  public List<Use> trace(String column) {
     Trace trace = new Trace();
     trace.column(this, column);
     return trace.uses;
   }
 
   /** Returns the tokens of an expression, with each column of a subquery replaced by its value. */
-  List<Use> trace(List<Token> expression) {
+  public List<Use> trace(List<Token> expression) {
     Trace trace = new Trace();
     trace.expression(this, expression);
     return trace.uses;
   }
 
   /** Returns the value of an item of GROUP BY or ORDER BY, which may be an alias or a number. */
-  List<Use> traceKey(List<Token> key) {
+  public List<Use> traceKey(List<Token> key) {
     for (int i = 0; i < columns.size(); i++) {
       if (key.size() == 1
           && List.of(columns.get(i).name, String.valueOf(i + 1)).contains(key.get(0).text())) {

@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
  * @param end where it ends; for a call, after its closing parenthesis
  * @param inside what is in the parentheses; null if it has none
  */
-record Token(String text, int position, int end, List<Token> inside) {
+public record Token(String text, int position, int end, List<Token> inside) {
+
+  /** The parameter from which a run reads, and its name in 0.1.0. */
+  public static final String SINCE = "@SINCE|@WATERMARK";
 
   private static final String NAME = "(?:`[^`]*+`|\\w++)";
   private static final Pattern TOKEN =
@@ -95,27 +98,27 @@ record Token(String text, int position, int end, List<Token> inside) {
   }
 
   /** Whether the text matches a regular expression. */
-  boolean is(String pattern) {
+  public boolean is(String pattern) {
     return text.matches(pattern);
   }
 
   /** Whether it can name a column or a table. */
-  boolean isName() {
+  public boolean isName() {
     return inside == null && is("[A-Z_].*") && !KEYWORD.matcher(text).matches();
   }
 
   /** The last part of a path. */
-  String name() {
+  public String name() {
     return text.substring(text.lastIndexOf('.') + 1);
   }
 
   /** The first part of a path, or nothing for a single name. */
-  String qualifier() {
+  public String qualifier() {
     return text.substring(0, Math.max(0, text.indexOf('.')));
   }
 
   /** Whether the parentheses contain a query. */
-  boolean isQuery() {
+  public boolean isQuery() {
     return inside != null
         && !inside.isEmpty()
         && (inside.get(0).is("SELECT|WITH|FROM")
@@ -125,7 +128,7 @@ record Token(String text, int position, int end, List<Token> inside) {
   }
 
   /** Splits at the tokens that match, and leaves out empty parts. */
-  static List<List<Token>> split(List<Token> tokens, String separator) {
+  public static List<List<Token>> split(List<Token> tokens, String separator) {
     List<List<Token>> parts = new ArrayList<>();
     int start = 0;
     for (int i = 0; i <= tokens.size(); i++) {
@@ -139,7 +142,7 @@ record Token(String text, int position, int end, List<Token> inside) {
   }
 
   /** Returns the size of the list if no token matches. */
-  static int indexOf(List<Token> tokens, Predicate<Token> wanted) {
+  public static int indexOf(List<Token> tokens, Predicate<Token> wanted) {
     return (int) tokens.stream().takeWhile(wanted.negate()).count();
   }
 }

@@ -118,14 +118,6 @@ public final class TopicQuery {
     }
   }
 
-  /** Finds what is probably a mistake, but may be right. */
-  public static List<Finding> warnings(Path file, Environment settings) {
-    TopicQuery query = new TopicQuery(file, settings);
-    return Script.in(file, query.text)
-        .map(List::of)
-        .orElseGet(() -> QueryWarnings.in(file.toString(), query.sql));
-  }
-
   private void assertSingleSelect() {
     Script.in(path, text)
         .ifPresent(

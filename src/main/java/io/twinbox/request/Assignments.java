@@ -1,5 +1,6 @@
 package io.twinbox.request;
 
+import io.twinbox.camel.Format;
 import io.twinbox.camel.Steps;
 import io.twinbox.camel.Template;
 import io.twinbox.camel.Texts;
@@ -16,16 +17,28 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
 /** What a call's steps put into headers, variables and properties, named as "variable.name". */
-record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   private static final Pattern REFERENCE =
       Pattern.compile("\\b(?:body|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
+
+  private static final Map<String, Format> URL_HEADERS =
+      Map.of(
+          "header.camelhttppath", Format.PATH,
+          "header.camelhttpuri", Format.URI,
+          "header.camelhttpquery", Format.QUERY,
+          "header.camelhttprawquery", Format.QUERY);
+
+  /** Returns the format of a header that is a part of the URL, and otherwise null. */
+  public static Format urlFormat(String name) {
+    return URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
+  }
 
   private Stream<Map.Entry<String, ExpressionDefinition>> all() {
     return steps.stream().flatMap(step -> Steps.assignments(step).entrySet().stream());
   }
 
-  List<String> contentTypes() {
+  public List<String> contentTypes() {
     return all()
         .filter(set -> set.getKey().equalsIgnoreCase("header.Content-Type"))
         .map(set -> text(set.getValue()).toLowerCase(Locale.ROOT))
@@ -33,7 +46,7 @@ record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
   }
 
   /** Returns the headers that are idempotency keys, and everything that goes into them. */
-  Set<String> usedInKeys() {
+  public Set<String> usedInKeys() {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {
       size = names.size();
@@ -50,7 +63,7 @@ record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
   }
 
   /** Returns the names that pass the test, and those that are made of them. */
-  Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
+  public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {
       size = names.size();
@@ -64,25 +77,25 @@ record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     return names;
   }
 
-  static List<String> readBy(ExpressionDefinition value) {
+  public static List<String> readBy(ExpressionDefinition value) {
     String text = Steps.text(value);
     return readBy(text.isEmpty() ? "" : value.getLanguage() + "." + text);
   }
 
   /** The body is among them too, under a name that no step sets. */
-  static List<String> readBy(String expression) {
+  public static List<String> readBy(String expression) {
     return REFERENCE.matcher(expression).results().map(n -> n.group(1) + "." + n.group(2)).toList();
   }
 
   /** Returns the functions that put values into a template. */
-  List<String> functions(ExpressionDefinition value) {
+  public List<String> functions(ExpressionDefinition value) {
     return value != null && "simple".equals(value.getLanguage())
         ? Template.functions(camel, text(value))
         : List.of();
   }
 
   /** Returns an expression's own text, with "_" for each value. */
-  String outline(ExpressionDefinition value) {
+  public String outline(ExpressionDefinition value) {
     return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
   }
 

@@ -15,13 +15,13 @@ import org.apache.camel.support.EndpointHelper;
  * Finds requests that seem to rely on the response, path, query or method of the previous request.
  * Plain Camel would send those again, and so did 0.3.0, but Twinbox clears them.
  */
-record CarriedOver(CamelContext camel) {
+public record CarriedOver(CamelContext camel) {
 
   private static final Set<String> PARSE = Set.of("convertBodyTo", "unmarshal");
   private static final Set<String> KEEP_BODY =
       Set.of("convertBodyTo", "log", "setHeader", "setHeaders", "unmarshal");
 
-  List<Finding> find(List<ProcessorDefinition<?>> steps) {
+  public List<Finding> find(List<ProcessorDefinition<?>> steps) {
     List<Finding> warnings = new ArrayList<>();
     for (ProcessorDefinition<?> step : steps) {
       if (isRequest(step)) {

@@ -1,8 +1,6 @@
 package io.twinbox.request;
 
 import io.twinbox.camel.Steps;
-import io.twinbox.errors.Finding;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -13,7 +11,6 @@ import org.apache.camel.NamedNode;
 import org.apache.camel.Processor;
 import org.apache.camel.component.http.HttpComponent;
 import org.apache.camel.model.EnrichDefinition;
-import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
@@ -41,15 +38,9 @@ public final class HttpSteps {
     camel.getCamelContextExtension().addInterceptStrategy(callRequests());
   }
 
-  /** Has a call's routes escape their values, and returns what is probably wrong with them. */
-  public static List<Finding> prepare(CamelContext camel, List<RouteDefinition> routes) {
-    List<ProcessorDefinition<?>> steps =
-        routes.stream().flatMap(route -> Steps.withNested(route.getOutputs()).stream()).toList();
-    List<Finding> warnings = new ArrayList<>(SharedKeys.find(camel, routes));
-    warnings.addAll(new CarriedOver(camel).find(steps));
-    warnings.addAll(new TemplateCheck(camel, steps).find());
-    new RequestValues(camel, steps).escape();
-    return warnings;
+  /** Has a call's routes escape their values. */
+  public static void prepare(CamelContext camel, List<RouteDefinition> routes) {
+    new RequestValues(camel, Steps.of(routes)).escape();
   }
 
   /** By default a request could hang for minutes, and be retried without being counted. */

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet("consume")
 public class RequestRunner {
 
-  static final String ENTRY = "direct:call";
+  public static final String ENTRY = "direct:call";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

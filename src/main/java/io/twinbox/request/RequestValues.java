@@ -5,8 +5,6 @@ import io.twinbox.camel.Json;
 import io.twinbox.camel.Steps;
 import io.twinbox.camel.Texts;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -21,13 +19,6 @@ import org.apache.camel.support.builder.ExpressionBuilder;
 
 /** Has the steps that set a request's URL or body escape the values in it. */
 final class RequestValues {
-
-  static final Map<String, Format> URL_HEADERS =
-      Map.of(
-          "header.camelhttppath", Format.PATH,
-          "header.camelhttpuri", Format.URI,
-          "header.camelhttpquery", Format.QUERY,
-          "header.camelhttprawquery", Format.QUERY);
 
   private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
   private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*}|\\[.*]|\".*\"");
@@ -56,7 +47,7 @@ final class RequestValues {
   }
 
   private void prepare(String name, ExpressionDefinition value, boolean isOfKey) {
-    Format format = URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
+    Format format = Assignments.urlFormat(name);
     if (value instanceof MethodCallExpression bean) {
       if ("java.net.URLEncoder".equals(bean.getBeanTypeName())) {
         wrap(value, encoder -> Texts.afterwards(encoder, Texts::encoded));

@@ -24,7 +24,7 @@ import org.apache.camel.support.EndpointHelper;
  * Finds requests of a call that may reuse the idempotency key of an earlier one. This is only a
  * warning, because some services keep separate keys for each path.
  */
-final class SharedKeys {
+public final class SharedKeys {
 
   private static final Pattern SETS_KEY = Pattern.compile("(?i)idempoten|request[-_]?id");
   private static final Pattern METHOD = Pattern.compile("[?&]httpMethod=(\\w+)");
@@ -40,7 +40,7 @@ final class SharedKeys {
     this.camel = camel;
   }
 
-  static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
+  public static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
     SharedKeys keys = new SharedKeys(camel);
     routes.forEach(route -> keys.routes.put(Steps.entry(route, camel), route));
     keys.follow(RequestRunner.ENTRY, false);

@@ -6,7 +6,6 @@ import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -20,7 +19,7 @@ import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
 
 /** Finds the places in a call where Twinbox cannot tell how to escape a value. */
-final class TemplateCheck {
+public final class TemplateCheck {
 
   /** Matches a function that hands a template on as it is. */
   private static final Pattern KEEPS_PIECES =
@@ -39,7 +38,7 @@ final class TemplateCheck {
   private final Set<String> unescaped;
   private final boolean sendsOtherFormat;
 
-  TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+  public TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     this.steps = steps;
     assignments = new Assignments(camel, steps);
     sendsOtherFormat =
@@ -48,12 +47,10 @@ final class TemplateCheck {
     structured = assignments.madeOf((name, value) -> hasStructure(value));
     unescaped =
         assignments.madeOf(
-            (name, value) ->
-                isUnescaped(value)
-                    && !RequestValues.URL_HEADERS.containsKey(name.toLowerCase(Locale.ROOT)));
+            (name, value) -> isUnescaped(value) && Assignments.urlFormat(name) == null);
   }
 
-  List<Finding> find() {
+  public List<Finding> find() {
     Set<String> ofKeys = assignments.usedInKeys();
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step)

@@ -3,7 +3,7 @@ package io.twinbox.topictest;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.TopicCheck;
+import io.twinbox.handler.FolderCheck;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -79,7 +79,7 @@ public final class TopicTests {
   public static List<Finding> check(Path topicDir, DataSource server, Consumer<Finding> warnings)
       throws SQLException {
     try (Sandbox database = new Sandbox(server, "0")) {
-      return TopicCheck.check(topicDir, database.connection, warnings);
+      return FolderCheck.check(topicDir, database.connection, warnings);
     }
   }
 
@@ -89,7 +89,7 @@ public final class TopicTests {
     try (Sandbox database = new Sandbox(tables.dataSource(), "10s")) {
       Connection session = database.connection.getConnection();
       tables.prepare(session);
-      return TopicCheck.check(
+      return FolderCheck.check(
           topicDir, database.connection, warnings, statement -> tables.check(session, statement));
     }
   }

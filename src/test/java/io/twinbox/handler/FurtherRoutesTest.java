@@ -39,7 +39,7 @@ class FurtherRoutesTest extends TwinboxTest {
 
   private List<String> check() throws SQLException {
     warnings.clear();
-    return TopicCheck.check(topicDir, null, warning -> warnings.add(text(warning))).stream()
+    return FolderCheck.check(topicDir, null, warning -> warnings.add(text(warning))).stream()
         .map(this::text)
         .toList();
   }

@@ -48,7 +48,7 @@ class HandlerGuardTest {
   }
 
   private String check() throws Exception {
-    return TopicCheck.check(topicDir, null).stream()
+    return FolderCheck.check(topicDir, null).stream()
         .map(Finding::toString)
         .collect(Collectors.joining("\n"))
         .replace(topicDir + "/", "");

@@ -75,7 +75,7 @@ class JarsTest extends TwinboxTest {
   }
 
   private List<String> check() throws SQLException {
-    return TopicCheck.check(topicDir, null, warning -> warnings.add(warning.toString())).stream()
+    return FolderCheck.check(topicDir, null, warning -> warnings.add(warning.toString())).stream()
         .map(Finding::toString)
         .toList();
   }

@@ -50,7 +50,7 @@ class RepositoryRoutesTest {
   @Test
   void topicsPassTheCheck() throws Exception {
     for (Path handler : files("topics")) {
-      assertThat(TopicCheck.check(handler.getParent(), null)).isEmpty();
+      assertThat(FolderCheck.check(handler.getParent(), null)).isEmpty();
     }
   }
 }

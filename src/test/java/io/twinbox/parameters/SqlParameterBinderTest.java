@@ -11,8 +11,8 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.FolderCheck;
 import io.twinbox.handler.TopicCamel;
-import io.twinbox.handler.TopicCheck;
 import io.twinbox.pubsub.Messages;
 import io.twinbox.testing.TwinboxTest;
 import java.math.BigDecimal;
@@ -279,7 +279,7 @@ class SqlParameterBinderTest {
               - to: sql:SELECT date_trunc('day', :#at)
               - to: sql:SELECT unnest(:#tags)
         """);
-    assertThat(TopicCheck.check(topicDir, TwinboxTest.dataSource(url)))
+    assertThat(FolderCheck.check(topicDir, TwinboxTest.dataSource(url)))
         .extracting(Finding::remedy)
         .containsExactly(
             "Write `CAST(:#at AS timestamptz)`, or the type that you mean.",
@@ -294,7 +294,7 @@ class SqlParameterBinderTest {
               - to: sql:SELECT :#paid >= :#total, :#a * 2 > :#b, 2 * :#a > :#b, :#a::date < :#b
         """);
     List<Finding> warnings = new ArrayList<>();
-    assertThat(TopicCheck.check(topicDir, null, warnings::add)).isEmpty();
+    assertThat(FolderCheck.check(topicDir, null, warnings::add)).isEmpty();
     assertThat(warnings)
         .extracting(Finding::remedy)
         .containsExactly("Write `CAST(:#paid AS numeric)`, or the type that you mean.");

@@ -7,7 +7,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
-import io.twinbox.handler.TopicCheck;
+import io.twinbox.handler.FolderCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ class QueryWarningsTest {
     Files.writeString(topic.resolve("query.sql"), queries().get(0));
     List<Finding> warnings = new ArrayList<>();
 
-    assertThat(TopicCheck.check(topic, null, warnings::add)).isEmpty();
+    assertThat(FolderCheck.check(topic, null, warnings::add)).isEmpty();
     assertThat(warnings).singleElement().asString().contains("query.sql:2: rows beyond this LIMIT");
   }
 

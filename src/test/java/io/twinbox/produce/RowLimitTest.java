@@ -117,7 +117,7 @@ class RowLimitTest extends ProduceFixture {
     run();
     assertThat(queued()).hasSize(10).doesNotContain("4");
     assertThat(watermark()).isEqualTo("2026-03-01 10:00:14");
-    assertThat(TopicQuery.warnings(QUERY_FILE, twinbox.getEnvironment())).isEmpty();
+    assertThat(QueryWarnings.in(QUERY_FILE, twinbox.getEnvironment())).isEmpty();
   }
 
   @Test

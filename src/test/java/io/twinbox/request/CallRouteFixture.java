@@ -8,6 +8,7 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.FolderCheck;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Request;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -106,7 +108,8 @@ abstract class CallRouteFixture {
       throw new UncheckedIOException(e);
     }
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
-    List<Finding> warnings = folder.guard(unused, null);
+    List<Finding> warnings = new ArrayList<>(folder.guard(unused, null));
+    warnings.addAll(FolderCheck.warningsOfCall(folder));
     folder.start();
     return warnings;
   }

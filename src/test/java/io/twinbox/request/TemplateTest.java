@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.handler.TopicCheck;
+import io.twinbox.handler.FolderCheck;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
 import io.twinbox.local.provider.LocalStripe;
@@ -224,7 +224,7 @@ class TemplateTest extends CallRouteFixture {
             + step.replace("FILE", "resource:file:{{twinbox.topic-dir}}/" + file.getFileName()));
 
     List<String> found = new ArrayList<>();
-    TopicCheck.check(folder, null, warning -> found.add("warning: " + warning))
+    FolderCheck.check(folder, null, warning -> found.add("warning: " + warning))
         .forEach(finding -> found.add(finding.toString()));
     assertThat(found)
         .extracting(line -> line.replace(folder + "/", ""))
