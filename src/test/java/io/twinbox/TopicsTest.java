@@ -2,11 +2,11 @@ package io.twinbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.test.TopicTests;
+import io.twinbox.command.test.TopicTests.Result;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
-import io.twinbox.topictest.TopicTests;
-import io.twinbox.topictest.TopicTests.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

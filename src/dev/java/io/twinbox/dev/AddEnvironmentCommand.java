@@ -1,8 +1,8 @@
 package io.twinbox.dev;
 
+import io.twinbox.command.check.Kustomization;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
-import io.twinbox.files.Kustomization;
 import io.twinbox.files.TopicFile;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,10 +1,10 @@
 package io.twinbox.dev;
 
+import io.twinbox.command.reconcile.Pair;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import io.twinbox.reconcile.Pair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

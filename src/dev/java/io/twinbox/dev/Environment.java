@@ -1,7 +1,7 @@
 package io.twinbox.dev;
 
+import io.twinbox.command.check.Kustomization;
 import io.twinbox.files.Folders;
-import io.twinbox.files.Kustomization;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.twinbox.dev;
 
 import static io.twinbox.dev.Environment.withoutComments;
 
+import io.twinbox.command.check.Kustomization;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.Kustomization;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.QueryTables;
 import io.twinbox.produce.TableName;

@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.files.Kustomization;
+import io.twinbox.command.check.Kustomization;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

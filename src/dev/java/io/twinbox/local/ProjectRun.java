@@ -1,6 +1,6 @@
 package io.twinbox.local;
 
-import io.twinbox.config.ProjectCheck;
+import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;

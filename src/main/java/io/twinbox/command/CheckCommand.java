@@ -1,16 +1,16 @@
 package io.twinbox.command;
 
-import io.twinbox.config.ProjectCheck;
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.command.reconcile.Pair;
+import io.twinbox.command.reconcile.TotalsCheck;
+import io.twinbox.command.test.GivenRows;
+import io.twinbox.command.test.TestDatabase;
+import io.twinbox.command.test.TopicTests;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.handler.FolderCheck;
-import io.twinbox.reconcile.Pair;
-import io.twinbox.reconcile.TotalsCheck;
-import io.twinbox.topictest.GivenRows;
-import io.twinbox.topictest.TestDatabase;
-import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.twinbox.command;
 
-import io.twinbox.topictest.TestDatabase;
+import io.twinbox.command.test.TestDatabase;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

@@ -7,7 +7,6 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.produce.Progress;
-import io.twinbox.produce.SourceRows;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.Connection;

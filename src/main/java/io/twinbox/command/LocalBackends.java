@@ -1,7 +1,7 @@
 package io.twinbox.command;
 
+import io.twinbox.command.test.TestDatabase;
 import io.twinbox.errors.Finding;
-import io.twinbox.topictest.TestDatabase;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,9 @@
 package io.twinbox.command;
 
 import io.twinbox.command.Reconciliation.State;
+import io.twinbox.command.reconcile.Balance;
+import io.twinbox.command.reconcile.Ledger;
+import io.twinbox.command.reconcile.Pair;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
@@ -8,9 +11,6 @@ import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.SourceEvents;
-import io.twinbox.reconcile.Balance;
-import io.twinbox.reconcile.Ledger;
-import io.twinbox.reconcile.Pair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.twinbox.command;
 
+import io.twinbox.command.test.Rehearsal;
 import io.twinbox.config.TopicSettings;
-import io.twinbox.topictest.Rehearsal;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.springframework.core.env.Environment;

@@ -1,9 +1,9 @@
 package io.twinbox.command;
 
+import io.twinbox.command.check.Kustomization;
+import io.twinbox.command.check.Kustomization.Entry;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.Kustomization;
-import io.twinbox.files.Kustomization.Entry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,13 +1,13 @@
 package io.twinbox.command;
 
+import io.twinbox.command.test.GivenRows;
+import io.twinbox.command.test.JUnitReport;
+import io.twinbox.command.test.RealEvent;
+import io.twinbox.command.test.Tables;
+import io.twinbox.command.test.TopicTests;
+import io.twinbox.command.test.TopicTests.Result;
 import io.twinbox.files.Changes;
 import io.twinbox.files.Folders;
-import io.twinbox.topictest.GivenRows;
-import io.twinbox.topictest.JUnitReport;
-import io.twinbox.topictest.RealEvent;
-import io.twinbox.topictest.Tables;
-import io.twinbox.topictest.TopicTests;
-import io.twinbox.topictest.TopicTests.Result;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.twinbox.camel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.test.TopicTests;
+import io.twinbox.command.test.TopicTests.Result;
 import io.twinbox.testing.TwinboxTest;
-import io.twinbox.topictest.TopicTests;
-import io.twinbox.topictest.TopicTests.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.twinbox.TwinboxApplication;
+import io.twinbox.command.test.TestDatabase;
 import io.twinbox.deploy.Plan;
 import io.twinbox.deploy.Rendered;
 import io.twinbox.dev.TwinboxDev;
@@ -11,7 +12,6 @@ import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.Tutorial;
-import io.twinbox.topictest.TestDatabase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;

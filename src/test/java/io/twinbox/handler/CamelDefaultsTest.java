@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.testing.TwinboxTest;
 import java.io.InputStream;

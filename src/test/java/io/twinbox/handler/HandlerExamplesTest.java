@@ -2,9 +2,9 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.test.Rehearsal;
+import io.twinbox.command.test.TopicTests;
 import io.twinbox.testing.TwinboxTest;
-import io.twinbox.topictest.Rehearsal;
-import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,12 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.command.test.TopicTests;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.testing.TwinboxTest;
-import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

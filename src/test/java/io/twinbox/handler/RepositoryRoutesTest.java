@@ -2,6 +2,7 @@ package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.check.FolderCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.command.check.QueryWarnings;
 import io.twinbox.files.SqlText;
 import java.time.Instant;
 import java.util.ArrayList;

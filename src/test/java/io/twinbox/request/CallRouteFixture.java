@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.command.check.FolderCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.FolderCheck;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Request;

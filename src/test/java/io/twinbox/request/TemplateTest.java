@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.handler.FolderCheck;
+import io.twinbox.command.check.FolderCheck;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
 import io.twinbox.local.provider.LocalStripe;

@@ -1,12 +1,12 @@
 package io.twinbox.local.schema;
 
+import io.twinbox.command.test.Tables;
+import io.twinbox.command.test.TestDatabase;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.Statement;
 import io.twinbox.local.schema.Script.Step;
-import io.twinbox.topictest.Tables;
-import io.twinbox.topictest.TestDatabase;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;

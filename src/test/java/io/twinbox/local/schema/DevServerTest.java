@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.twinbox.command.test.TopicTests;
 import io.twinbox.local.LocalPostgres;
-import io.twinbox.topictest.TopicTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,109 @@
+package io.twinbox.command.check;
+
+import io.twinbox.camel.Steps;
+import io.twinbox.errors.Finding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.support.EndpointHelper;
+
+/**
+ * Finds requests that seem to rely on the response, path, query or method of the previous request.
+ * Plain Camel would send those again, and so did 0.3.0, but Twinbox clears them.
+ */
+public record CarriedOver(CamelContext camel) {
+
+  private static final Set<String> PARSE = Set.of("convertBodyTo", "unmarshal");
+  private static final Set<String> KEEP_BODY =
+      Set.of("convertBodyTo", "log", "setHeader", "setHeaders", "unmarshal");
+
+  public List<Finding> find(List<ProcessorDefinition<?>> steps) {
+    List<Finding> warnings = new ArrayList<>();
+    for (ProcessorDefinition<?> step : steps) {
+      if (isRequest(step)) {
+        List<ProcessorDefinition<?>> siblings = Steps.sequence(step);
+        List<ProcessorDefinition<?>> before = siblings.subList(0, siblings.indexOf(step));
+        List<ProcessorDefinition<?>> own = sinceLastRequest(before);
+        int last = before.size() - own.size() - 1;
+        if (last >= 0) {
+          Request previous =
+              new Request(
+                  (ToDefinition) before.get(last), sinceLastRequest(before.subList(0, last)));
+          compare(previous, new Request((ToDefinition) step, own), warnings);
+        }
+      }
+    }
+    return warnings;
+  }
+
+  /**
+   * @param preparation the steps since the request before it
+   */
+  private record Request(ToDefinition step, List<ProcessorDefinition<?>> preparation) {
+
+    boolean sets(String header) {
+      return preparation.stream()
+          .flatMap(other -> Steps.headers(other).stream())
+          .anyMatch(set -> header.equalsIgnoreCase(set.getName()));
+    }
+
+    boolean isGet() {
+      return step.getUri().contains("httpMethod=")
+          ? step.getUri().contains("httpMethod=GET")
+          : sets("CamelHttpQuery");
+    }
+
+    /** Whether no step reads or replaces the body that the previous request has left. */
+    boolean ignoresBody() {
+      return preparation.stream()
+          .allMatch(
+              other ->
+                  KEEP_BODY.contains(other.getShortName())
+                      && Steps.headers(other).stream()
+                          .noneMatch(header -> Steps.text(header).contains("${body")));
+    }
+  }
+
+  private static void compare(Request previous, Request next, List<Finding> warnings) {
+    boolean parsed = next.preparation.stream().anyMatch(s -> PARSE.contains(s.getShortName()));
+    if ((parsed || previous.isGet())
+        && previous.step.getVariableReceive() == null
+        && !next.isGet()
+        && next.ignoresBody()) {
+      warnings.add(
+          Finding.at(
+              next.step,
+              "this request does not send the response of the one before it",
+              "If it should, put `setBody: {simple: \"${body}\"}` before it."));
+    }
+    if (previous.step.getUri().equals(next.step.getUri())) {
+      Stream.of("CamelHttpPath", "CamelHttpQuery", "CamelHttpMethod")
+          .filter(header -> previous.sets(header) && !next.sets(header))
+          .map(
+              header ->
+                  Finding.at(
+                      next.step,
+                      "this request does not get the %s of the one before it".formatted(header),
+                      "If it should, set the header again."))
+          .forEach(warnings::add);
+    }
+  }
+
+  private List<ProcessorDefinition<?>> sinceLastRequest(List<ProcessorDefinition<?>> steps) {
+    int first = steps.size();
+    while (first > 0 && !isRequest(steps.get(first - 1))) {
+      first--;
+    }
+    return steps.subList(first, steps.size());
+  }
+
+  private boolean isRequest(ProcessorDefinition<?> step) {
+    return step instanceof ToDefinition to
+        && EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, to.getUri())
+            .startsWith("http");
+  }
+}

@@ -1,0 +1,79 @@
+package io.twinbox.command.check;
+
+import com.google.common.collect.Iterables;
+import io.twinbox.command.check.Kustomization.Entry;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Compares the files that {@code kustomization.yaml} deploys with those that the folder needs. */
+final class DeployedFiles {
+
+  private static final Set<String> NEEDED =
+      Set.of("topic.properties", "query.sql", "handle.camel.yaml", "call.camel.yaml");
+
+  private DeployedFiles() {}
+
+  /**
+   * @param used the files that the routes use
+   */
+  static List<Finding> check(Path topicDir, List<Path> used) {
+    Kustomization lists = new Kustomization(topicDir);
+    List<Finding> findings = new ArrayList<>();
+    for (String file : missing(lists, topicDir, used)) {
+      findings.add(
+          lists.finding(
+              Iterables.getLast(lists.files()),
+              file + " is missing here, so it is not deployed",
+              "Add it, or run check --fix."));
+    }
+    for (Entry file : gone(lists, topicDir)) {
+      findings.add(
+          lists.finding(file, file.path() + " does not exist", "Remove it, or run check --fix."));
+    }
+    return findings;
+  }
+
+  /** Adds first, because a list that has become empty has no place to add to. */
+  static void fix(Path topicDir, List<Path> used, Consumer<String> changes) {
+    for (String file : missing(new Kustomization(topicDir), topicDir, used)) {
+      Kustomization lists = new Kustomization(topicDir);
+      changes.accept(lists.addAfter(Iterables.getLast(lists.files()), file));
+    }
+    Kustomization.removeAll(topicDir, lists -> gone(lists, topicDir), changes);
+  }
+
+  /** Without any list, the files get to the pods in another way. */
+  private static List<String> missing(Kustomization lists, Path topicDir, List<Path> used) {
+    List<Path> deployed =
+        lists.files().stream().map(file -> topicDir.resolve(file.path()).normalize()).toList();
+    return needed(topicDir, used).stream()
+        .filter(
+            file -> !deployed.isEmpty() && !deployed.contains(topicDir.resolve(file).normalize()))
+        .toList();
+  }
+
+  private static List<Entry> gone(Kustomization lists, Path topicDir) {
+    return lists.files().stream()
+        .filter(file -> !Files.exists(topicDir.resolve(file.path())))
+        .toList();
+  }
+
+  /** The files with names that Twinbox reads, and those that the routes use. */
+  private static List<String> needed(Path topicDir, List<Path> used) {
+    return Folders.list(topicDir, "*").stream()
+        .filter(Files::isRegularFile)
+        .map(Folders::name)
+        .filter(
+            name ->
+                NEEDED.contains(name)
+                    || name.matches(".+\\.(operation|metric|totals\\.(bigquery|postgres))\\.sql")
+                    || used.contains(Folders.absolute(topicDir.resolve(name))))
+        .toList();
+  }
+}

@@ -1,0 +1,111 @@
+package io.twinbox.command.check;
+
+import io.twinbox.camel.Steps;
+import io.twinbox.config.SettingsCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.handler.CamelErrors;
+import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.Statement;
+import io.twinbox.handler.TopicCheck;
+import io.twinbox.produce.TopicQuery;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.RouteDefinition;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** What {@code check} checks in a folder: its settings, routes, SQL, query and deployed files. */
+public final class FolderCheck {
+
+  private FolderCheck() {}
+
+  /** Checks a folder, and ignores warnings. */
+  public static List<Finding> check(Path topicDir, DataSource database) throws SQLException {
+    return check(topicDir, database, warning -> {});
+  }
+
+  /**
+   * Returns the mistakes.
+   *
+   * @param database parses the statements; null if there is none to ask
+   * @param warnings gets what is probably a mistake, but may be right
+   */
+  public static List<Finding> check(Path topicDir, DataSource database, Consumer<Finding> warnings)
+      throws SQLException {
+    return check(topicDir, database, warnings, statement -> {});
+  }
+
+  /**
+   * @param statements gets those of the handler and the call, if these have no mistakes
+   */
+  public static List<Finding> check(
+      Path topicDir,
+      DataSource database,
+      Consumer<Finding> warnings,
+      Consumer<Statement> statements)
+      throws SQLException {
+    ConfigurableEnvironment settings = TopicSettings.read(topicDir, Map.of());
+    List<Finding> findings = new ArrayList<>(SettingsCheck.check(settings));
+    findings.addAll(BindingCheck.check(settings));
+    List<Path> used = new ArrayList<>();
+    Consumer<ConsumerFolder> guarded =
+        folder -> {
+          warningsOfCall(folder).forEach(warnings);
+          folder.statements().forEach(statements);
+        };
+    findings.addAll(TopicCheck.check(topicDir, database, warnings, used::addAll, guarded));
+    findings.addAll(checkQuery(topicDir.resolve("query.sql"), settings, warnings));
+    try {
+      findings.addAll(DeployedFiles.check(topicDir, used));
+    } catch (StartupException | YamlEngineException e) {
+      // The same as above, or of kustomization.yaml.
+      findings.addAll(CamelErrors.findings("kustomization.yaml", e));
+    }
+    return findings.stream().distinct().toList();
+  }
+
+  /** Returns what is probably wrong with the requests of a folder that has been guarded. */
+  public static List<Finding> warningsOfCall(ConsumerFolder folder) {
+    CamelContext camel = folder.camel();
+    List<RouteDefinition> routes = folder.callDefinitions();
+    if (routes.isEmpty()) {
+      return List.of();
+    }
+    List<Finding> warnings = new ArrayList<>(SharedKeys.find(camel, routes));
+    warnings.addAll(new CarriedOver(camel).find(Steps.of(routes)));
+    warnings.addAll(new TemplateCheck(camel, Steps.of(routes)).find());
+    return warnings;
+  }
+
+  private static List<Finding> checkQuery(
+      Path query, ConfigurableEnvironment settings, Consumer<Finding> warnings) {
+    if (!Files.exists(query)) {
+      return List.of();
+    }
+    List<Finding> mistakes = TopicQuery.check(query, settings);
+    if (mistakes.isEmpty()) {
+      QueryWarnings.in(query, settings).forEach(warnings);
+    }
+    return mistakes;
+  }
+
+  /** Brings the list of files in the folder's kustomization.yaml up to date. */
+  public static void fix(Path topicDir, Consumer<String> changes) throws SQLException {
+    List<Path> used = new ArrayList<>();
+    TopicCheck.check(topicDir, null, warning -> {}, used::addAll, folder -> {});
+    try {
+      DeployedFiles.fix(topicDir, used, changes);
+    } catch (YamlEngineException e) {
+      // The check reports it.
+    }
+  }
+}

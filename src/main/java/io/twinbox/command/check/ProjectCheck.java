@@ -1,0 +1,93 @@
+package io.twinbox.command.check;
+
+import io.twinbox.config.PropertiesFileCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds settings that conflict with those of another folder in the project. */
+public final class ProjectCheck {
+
+  private ProjectCheck() {}
+
+  public static List<Finding> check(List<Path> folders) {
+    List<Finding> findings = new ArrayList<>();
+    Map<List<String>, Path> subscribers = new HashMap<>();
+    for (Path dir : folders) {
+      String topic = setting(dir, "topic.name");
+      String outer = setting(Folders.above(dir), "topic.name");
+      if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {
+        findings.add(
+            finding(
+                dir,
+                "topic.name",
+                "topic.name is %s, but this folder is in that of the topic %s"
+                    .formatted(topic, outer),
+                "Correct the name, or move the folder."));
+      }
+      String subscription = setting(dir, "subscription.name");
+      if (!subscription.isEmpty() && Folders.hasHandler(dir)) {
+        Path first =
+            subscribers.putIfAbsent(
+                List.of(setting(dir, "google.cloud.project"), subscription), dir);
+        if (first != null) {
+          findings.add(
+              finding(
+                  dir,
+                  "subscription.name",
+                  "%s has the subscription %s, too, so each would get only some of the events"
+                      .formatted(first, subscription),
+                  "Give each consumer its own subscription.name and twinbox.consumer."));
+        }
+      }
+    }
+    return findings;
+  }
+
+  /** Finds consumers with the name of another one. That is right only in separate databases. */
+  public static List<Finding> sharedNames(List<Path> folders) {
+    List<Finding> findings = new ArrayList<>();
+    Map<String, Path> consumers = new HashMap<>();
+    for (Path dir : folders) {
+      String name = Folders.hasHandler(dir) ? setting(dir, "twinbox.consumer") : "";
+      Path first = name.isEmpty() ? null : consumers.putIfAbsent(name, dir);
+      if (first != null) {
+        findings.add(
+            finding(
+                dir,
+                "twinbox.consumer",
+                "%s is the consumer %s, too. In one database, only one of them would apply events"
+                    .formatted(first, name),
+                "Give a new consumer a name of its own."));
+      }
+    }
+    return findings;
+  }
+
+  /**
+   * Returns a folder's setting, or an empty string if it depends on a variable that is not set
+   * here.
+   */
+  private static String setting(Path dir, String name) {
+    if (!Files.exists(dir.resolve(PropertiesFileCheck.FILE))) {
+      return "";
+    }
+    try {
+      return TopicSettings.read(dir, Map.of()).getProperty(name, "");
+    } catch (RuntimeException e) {
+      // If it is a mistake, the folder's own check reports it.
+      return "";
+    }
+  }
+
+  private static Finding finding(Path dir, String setting, String problem, String remedy) {
+    Path file = dir.resolve(PropertiesFileCheck.FILE);
+    return new Finding(file.toString(), PropertiesFileCheck.line(file, setting), problem, remedy);
+  }
+}

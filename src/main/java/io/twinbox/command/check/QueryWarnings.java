@@ -1,0 +1,330 @@
+package io.twinbox.command.check;
+
+import static io.twinbox.produce.Token.SINCE;
+
+import io.twinbox.config.QueryText;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.SqlText;
+import io.twinbox.produce.RowLimit;
+import io.twinbox.produce.Script;
+import io.twinbox.produce.Select;
+import io.twinbox.produce.Select.Use;
+import io.twinbox.produce.Token;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
+
+/**
+ * Finds what probably loses or repeats events, by the text of a query alone. In doubt it is silent:
+ * a test with several runs can tell.
+ */
+public final class QueryWarnings {
+
+  private static final String UNTIL = "@UNTIL|@LAST";
+  private static final String CLOCK = "CURRENT_(TIMESTAMP|DATETIME|DATE|TIME)";
+  private static final String UNSTABLE =
+      String.join("|", "GENERATE_UUID|RAND|SESSION_USER", CLOCK, SINCE, UNTIL);
+
+  /** Not those that pick the newest row, which is among the rows after @since. */
+  private static final String AGGREGATE =
+      "SUM|COUNT|COUNTIF|AVG|MIN|MAX|MIN_BY|(STRING|ARRAY|ARRAY_CONCAT)_AGG|(LOGICAL|BIT)_(AND|OR|XOR)|APPROX_.*|(STDDEV|VAR|PERCENTILE)_.*|STDDEV|VARIANCE|LAG";
+
+  private static final String NUMBERING = "ROW_NUMBER|RANK|DENSE_RANK";
+  private static final String COMPARISON = "[<>]=?|=|BETWEEN";
+  private static final String PERIOD_END =
+      ".*(DAY|WEEK|MONTH|QUARTER|YEAR|PERIOD|CYCLE)_END.*|END_OF_.*|DUE_.*|EXPIR.*";
+  private static final String ARRIVAL =
+      ".*(CREAT|UPDAT|MODIF|LOAD|INSERT|INGEST|ARRIV|RECEIV|_PARTITION).*";
+
+  /** A comparison in WHERE, ON, HAVING or QUALIFY. */
+  private record Condition(Select select, List<Token> tokens, List<Use> uses) {}
+
+  private final String file;
+  private final SqlText sql;
+  private final Select query;
+  private final List<Use> key;
+  private final List<Condition> conditions = new ArrayList<>();
+  private final Map<Select, Map<String, Condition>> sinceFilters = new HashMap<>();
+  private final List<Finding> warnings = new ArrayList<>();
+
+  private QueryWarnings(String file, SqlText sql) {
+    this.file = file;
+    this.sql = sql;
+    query = Select.read(sql);
+    key = query.trace("EVENT_KEY");
+    for (Select select : query.all()) {
+      Stream.of("FROM", "WHERE", "HAVING", "QUALIFY")
+          .forEach(clause -> conditions.addAll(conditions(select, select.clause(clause))));
+    }
+  }
+
+  public static List<Finding> in(Path file, Environment settings) {
+    String text = new QueryText(file, settings).toString();
+    return Script.in(file, text)
+        .map(List::of)
+        .orElseGet(() -> in(file.toString(), new SqlText(text, SqlText.Dialect.BIGQUERY)));
+  }
+
+  static List<Finding> in(String file, SqlText sql) {
+    QueryWarnings all = new QueryWarnings(file, sql);
+    all.findLimits();
+    all.findUnstableKey();
+    all.findPartialAggregates();
+    all.findUntilAsNow();
+    return all.warnings.stream().distinct().sorted(Comparator.comparing(Finding::line)).toList();
+  }
+
+  private void warn(Token at, String problem, String remedy) {
+    warnings.add(new Finding(file, sql.line(at.position()), problem, remedy));
+  }
+
+  private void findLimits() {
+    String remedy = "Remove it. To read a long history in parts, use `backfill --step`.";
+    for (Select select : RowLimit.limited(query)) {
+      warn(
+          select.clause("LIMIT").get(0),
+          "rows beyond this LIMIT may never be sent",
+          remedy + " For a deliberate top N, use QUALIFY ROW_NUMBER().");
+    }
+    query.all().stream()
+        .flatMap(select -> select.clause("FROM").stream())
+        .filter(token -> token.is("TABLESAMPLE"))
+        .forEach(token -> warn(token, "rows outside this TABLESAMPLE may never be sent", remedy));
+  }
+
+  private void findUnstableKey() {
+    for (Use use : key) {
+      boolean isUnordered =
+          use.token().is(NUMBERING)
+              && window(use) != null
+              && window(use).stream().noneMatch(token -> token.is("ORDER"));
+      boolean isColumn = use.token().inside() == null && use.token().is("RAND|SESSION_USER");
+      if (isUnordered || (use.token().is(UNSTABLE) && !isColumn)) {
+        warn(
+            use.token(),
+            "event_key depends on %s, so a row that is read again becomes a new event, and takes effect again"
+                .formatted(written(use.token())),
+            "Build the key only from the row's own columns, such as its id and its version.");
+      }
+    }
+  }
+
+  private void findPartialAggregates() {
+    Stream.concat(key.stream(), query.trace("PAYLOAD").stream())
+        .filter(this::needsAllRows)
+        .collect(Collectors.groupingBy(Use::select))
+        .forEach(
+            (select, aggregates) ->
+                sinceFilters(select)
+                    .forEach((alias, filter) -> findPartial(aggregates, alias, filter)));
+  }
+
+  private boolean needsAllRows(Use use) {
+    Token call = use.token();
+    if (call.inside() == null) {
+      return false;
+    }
+    boolean picksOne = call.inside().stream().anyMatch(token -> token.is("LIMIT"));
+    // The highest version is that of the newest row.
+    boolean isVersion = call.is("MAX") && key.contains(use);
+    return call.is(NUMBERING) ? key.contains(use) : call.is(AGGREGATE) && !picksOne && !isVersion;
+  }
+
+  /**
+   * @param alias of the source whose rows are filtered; empty if that is not known
+   */
+  private void findPartial(List<Use> aggregates, String alias, Condition filter) {
+    List<Use> partial =
+        aggregates.stream()
+            .filter(
+                use ->
+                    !(use.token().is("MAX")
+                        && Use.shareColumn(use.select().trace(use.token().inside()), filter.uses)))
+            .filter(
+                use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
+            .toList();
+    // Such as the lines of each order that has changed.
+    Set<String> summed =
+        partial.stream()
+            .flatMap(use -> names(use.token().inside()))
+            .map(Token::qualifier)
+            .collect(Collectors.toSet());
+    boolean ofAnotherTable =
+        !alias.isEmpty() && !summed.isEmpty() && !summed.contains(alias) && !summed.contains("");
+    if (!partial.isEmpty() && !ofAnotherTable) {
+      warn(
+          partial.get(0).token(),
+          "%s sees only the rows after @since (line %d), so its result depends on when produce runs"
+              .formatted(
+                  written(partial.get(0).token()), sql.line(filter.tokens.get(0).position())),
+          "Compute it from all rows, filter the result by @since, as in HAVING MAX(updated_at) >= @since, and put a version into event_key.");
+    }
+  }
+
+  /** Whether all rows of a group pass the filter together. */
+  private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
+    if (!Use.shareColumn(group, filter.uses)) {
+      return false;
+    }
+    boolean isRounded = has(filter.uses, ".*_TRUNC|DATE");
+    boolean isCoarser =
+        texts(group).stream()
+            .anyMatch(
+                unit -> unit.matches("#.*(WEEK|MONTH|QUARTER|YEAR)") && !has(filter.uses, unit));
+    return isRounded
+        ? !isCoarser
+        : Collections.indexOfSubList(texts(filter.uses), texts(group)) >= 0;
+  }
+
+  private static List<List<Use>> groupKeys(Use aggregate) {
+    Select select = aggregate.select();
+    List<Token> window = window(aggregate);
+    List<Token> keys =
+        window == null
+            ? select.clause("GROUP")
+            : window.subList(0, Token.indexOf(window, token -> token.is("ORDER")));
+    if (keys.size() == 1 && keys.get(0).is("ALL")) {
+      return select.columns().stream()
+          .map(column -> select.trace(column.value()))
+          .filter(uses -> !has(uses, AGGREGATE))
+          .toList();
+    }
+    return Token.split(keys, ",|PARTITION|BY").stream().map(select::traceKey).toList();
+  }
+
+  private static List<Token> window(Use call) {
+    return call.next() != null && call.next().is("OVER") ? call.next().inside() : null;
+  }
+
+  /** Returns the conditions on @since that a query's rows have passed, by their source's alias. */
+  private Map<String, Condition> sinceFilters(Select select) {
+    Map<String, Condition> filters = sinceFilters.get(select);
+    if (filters != null) {
+      return filters;
+    }
+    Map<String, Condition> found = new HashMap<>();
+    select.branches().forEach(branch -> inherit(branch, "", found));
+    select.sources().forEach((alias, source) -> inherit(source, alias, found));
+    for (String clause : List.of("FROM", "WHERE")) {
+      for (Condition condition : conditions(select, select.clause(clause))) {
+        if (has(condition.uses, SINCE) && !Use.columns(condition.uses).isEmpty()) {
+          found.put(
+              names(condition.tokens).findFirst().map(Token::qualifier).orElse(""), condition);
+        }
+      }
+    }
+    sinceFilters.put(select, found);
+    return found;
+  }
+
+  /** A source that lists the groups with new rows does not hide any of their rows. */
+  private void inherit(Select source, String alias, Map<String, Condition> filters) {
+    if (source != null
+        && source.clause("GROUP").isEmpty()
+        && source.clause("SELECT").stream()
+            .noneMatch(
+                token -> token.is("DISTINCT") || (token.is(AGGREGATE) && token.inside() != null))) {
+      sinceFilters(source).values().forEach(filter -> filters.put(alias, filter));
+    }
+  }
+
+  private void findUntilAsNow() {
+    List<Use> range =
+        conditions.stream().filter(c -> has(c.uses, SINCE)).flatMap(c -> c.uses.stream()).toList();
+    List<Use> watermark = query.trace("WATERMARK");
+    List<List<Use>> values = new ArrayList<>(List.of(watermark, query.trace("PAYLOAD")));
+    for (Select select : query.all()) {
+      select.clause("FROM").stream()
+          .filter(token -> token.is("UNNEST|APPENDS|CHANGES"))
+          .forEach(array -> values.add(select.trace(List.of(array))));
+    }
+    values.removeIf(value -> has(value, CLOCK + "|LEAST|<=?"));
+    if (conditions.stream().noneMatch(condition -> has(condition.uses, CLOCK))) {
+      conditions.stream()
+          .filter(c -> has(c.uses, UNTIL) && usesUntilAsNow(c, range, watermark))
+          .forEach(c -> values.add(c.uses));
+    }
+    values.stream()
+        .flatMap(List::stream)
+        .filter(use -> use.token().is(UNTIL))
+        .forEach(
+            use ->
+                warn(
+                    use.token(),
+                    "%s is used like the current time, but in scheduled runs it is the year 9000"
+                        .formatted(written(use.token())),
+                    "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query.md has recipes for closed periods and for APPENDS."));
+  }
+
+  /**
+   * @param range the conditions on @since
+   */
+  private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {
+    List<Use> uses = condition.uses;
+    Set<String> columns = Use.columns(uses);
+    if (columns.isEmpty() || has(uses, SINCE)) {
+      return false;
+    }
+    if (has(uses, "LAST_DAY") || columns.stream().anyMatch(name -> name.matches(PERIOD_END))) {
+      return true;
+    }
+    if (!Use.shareColumn(uses, range) && !Use.shareColumn(uses, watermark)) {
+      return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
+    }
+    // Rows that should wait: @until is moved back, or their time is moved ahead.
+    for (List<Token> tokens : Token.split(condition.tokens, COMPARISON)) {
+      List<Use> side = condition.select.trace(tokens);
+      String shift = has(side, UNTIL) ? ".*_(SUB|DIFF)|-" : ".*_ADD|\\+";
+      boolean isRounded = has(side, ".*_TRUNC") && has(uses, "[<>]");
+      if ((has(side, shift) && (!has(range, shift) || isRounded))
+          || (isRounded && has(side, UNTIL))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static List<Condition> conditions(Select select, List<Token> clause) {
+    List<Condition> conditions = new ArrayList<>();
+    for (List<Token> part : Token.split(clause, "AND|OR|NOT|ON|JOIN")) {
+      if (part.size() == 1
+          && part.get(0).text().isEmpty()
+          && part.get(0).inside() != null
+          && !part.get(0).isQuery()) {
+        conditions.addAll(conditions(select, part.get(0).inside()));
+      } else if (part.stream().anyMatch(token -> token.is(COMPARISON))) {
+        conditions.add(new Condition(select, part, select.trace(part)));
+      }
+    }
+    return conditions;
+  }
+
+  private static Stream<Token> names(List<Token> tokens) {
+    return Token.split(tokens, "AS").stream()
+        .limit(1)
+        .flatMap(List::stream)
+        .flatMap(token -> token.inside() == null ? Stream.of(token) : names(token.inside()))
+        .filter(Token::isName);
+  }
+
+  private static boolean has(List<Use> uses, String pattern) {
+    return uses.stream().anyMatch(use -> use.token().is(pattern));
+  }
+
+  private static List<String> texts(List<Use> uses) {
+    return uses.stream().map(use -> use.token().name()).toList();
+  }
+
+  private static String written(Token token) {
+    return token.is("@.*") ? token.text().toLowerCase(Locale.ROOT) : token.text() + "()";
+  }
+}

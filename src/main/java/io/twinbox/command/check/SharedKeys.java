@@ -1,0 +1,123 @@
+package io.twinbox.command.check;
+
+import io.twinbox.camel.Steps;
+import io.twinbox.errors.Finding;
+import io.twinbox.request.RequestRunner;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ChoiceDefinition;
+import org.apache.camel.model.EnrichDefinition;
+import org.apache.camel.model.ExpressionNode;
+import org.apache.camel.model.LoopDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.SplitDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.support.EndpointHelper;
+
+/**
+ * Finds requests of a call that may reuse the idempotency key of an earlier one. This is only a
+ * warning, because some services keep separate keys for each path.
+ */
+public final class SharedKeys {
+
+  private static final Pattern SETS_KEY = Pattern.compile("(?i)idempoten|request[-_]?id");
+  private static final Pattern METHOD = Pattern.compile("[?&]httpMethod=(\\w+)");
+
+  private final CamelContext camel;
+  private final Map<String, RouteDefinition> routes = new HashMap<>();
+  private final Set<Finding> warnings = new LinkedHashSet<>();
+
+  /** The method that headers have chosen for the next request. */
+  private String method;
+
+  private SharedKeys(CamelContext camel) {
+    this.camel = camel;
+  }
+
+  public static List<Finding> find(CamelContext camel, List<RouteDefinition> routes) {
+    SharedKeys keys = new SharedKeys(camel);
+    routes.forEach(route -> keys.routes.put(Steps.entry(route, camel), route));
+    keys.follow(RequestRunner.ENTRY, false);
+    return List.copyOf(keys.warnings);
+  }
+
+  private boolean follow(String entry, boolean used) {
+    // Taken out while it is walked, because a route may call itself.
+    RouteDefinition route = routes.remove(entry);
+    if (route == null) {
+      return used;
+    }
+    boolean usedAfter = walk(route.getOutputs(), used);
+    routes.put(entry, route);
+    return usedAfter;
+  }
+
+  /** Returns whether a request may have used the key that is set after these steps. */
+  private boolean walk(List<ProcessorDefinition<?>> steps, boolean usedBefore) {
+    boolean used = usedBefore;
+    for (ProcessorDefinition<?> step : steps) {
+      if (step instanceof ToDefinition to) {
+        used = send(step, to.getUri(), used);
+      } else if (step instanceof EnrichDefinition enrich) {
+        used = send(step, Steps.text(enrich), used);
+      } else if (step instanceof ChoiceDefinition choice) {
+        used = choose(choice, used);
+      } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
+        used = walk(step.getOutputs(), walk(step.getOutputs(), used));
+      } else if (step.getShortName().equals("doCatch")) {
+        // It follows a rejected request, which has not used up the idempotency key.
+        used |= walk(step.getOutputs(), false);
+      } else {
+        used = walk(step.getOutputs(), used && !setsKey(step));
+        Steps.headers(step).forEach(this::noteMethod);
+      }
+    }
+    return used;
+  }
+
+  private boolean choose(ChoiceDefinition choice, boolean used) {
+    // Each branch is walked, for its warnings.
+    return Steps.branches(choice).stream().map(steps -> walk(steps, used)).toList().contains(true);
+  }
+
+  private static boolean setsKey(ProcessorDefinition<?> step) {
+    return step instanceof ExpressionNode node && SETS_KEY.matcher(Steps.text(node)).find()
+        || Steps.headers(step).stream()
+            .anyMatch(header -> SETS_KEY.matcher(header.getName() + Steps.text(header)).find());
+  }
+
+  private void noteMethod(SetHeaderDefinition header) {
+    if ("CamelHttpMethod".equalsIgnoreCase(header.getName())) {
+      method = Steps.text(header);
+    } else if ("CamelHttpQuery".equalsIgnoreCase(header.getName()) && method == null) {
+      method = "GET";
+    }
+  }
+
+  private boolean send(ProcessorDefinition<?> step, String endpoint, boolean used) {
+    String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
+    if (!uri.startsWith("http")) {
+      return follow(Steps.name(uri), used);
+    }
+    String verb = METHOD.matcher(uri).results().map(m -> m.group(1)).findAny().orElse(method);
+    method = null;
+    boolean needsKey = verb == null || verb.matches("(?i)POST|PATCH");
+    if (needsKey && used) {
+      warnings.add(
+          Finding.at(
+              step,
+              "this request has the same Idempotency-Key as an earlier one, so the service may"
+                  + " skip it and repeat its first response",
+              "Set the header before each request, to `${header.Idempotency-Key}/NAME` or, in a"
+                  + " `split`, to `${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}`."));
+    }
+    return used || needsKey;
+  }
+}

@@ -1,0 +1,153 @@
+package io.twinbox.command.check;
+
+import io.twinbox.camel.Html;
+import io.twinbox.camel.Json;
+import io.twinbox.camel.Steps;
+import io.twinbox.errors.Finding;
+import io.twinbox.request.Assignments;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ConvertVariableDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ProcessorDefinitionHelper;
+import org.apache.camel.model.SplitDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.MethodCallExpression;
+import org.apache.camel.model.language.SimpleExpression;
+
+/** Finds the places in a call where Twinbox cannot tell how to escape a value. */
+public final class TemplateCheck {
+
+  /** Matches a function that hands a template on as it is. */
+  private static final Pattern KEEPS_PIECES =
+      Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
+
+  /** Finds what gives JSON, a form or a URL its structure. */
+  private static final Pattern STRUCTURE = Pattern.compile("\"\\s*:|^[{/]|[\\w\\]]=|://");
+
+  private final List<ProcessorDefinition<?>> steps;
+  private final Assignments assignments;
+  private final List<Finding> notes = new ArrayList<>();
+
+  /** The names that hold a structure, and those of them whose values are not escaped yet. */
+  private final Set<String> structured;
+
+  private final Set<String> unescaped;
+  private final boolean sendsOtherFormat;
+
+  public TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+    this.steps = steps;
+    assignments = new Assignments(camel, steps);
+    sendsOtherFormat =
+        assignments.contentTypes().stream()
+            .anyMatch(type -> !type.matches(".*(json|form-urlencoded|html|xml|plain).*"));
+    structured = assignments.madeOf((name, value) -> hasStructure(value));
+    unescaped =
+        assignments.madeOf(
+            (name, value) -> isUnescaped(value) && Assignments.urlFormat(name) == null);
+  }
+
+  public List<Finding> find() {
+    Set<String> ofKeys = assignments.usedInKeys();
+    for (ProcessorDefinition<?> step : steps) {
+      Steps.assignments(step)
+          .forEach(
+              (name, value) -> {
+                checkCollecting(step, name, value);
+                if (!ofKeys.contains(name)) {
+                  checkTemplate(step, value);
+                }
+              });
+      Steps.body(step).forEach(body -> checkTemplate(step, body));
+      String variable =
+          step instanceof ToDefinition to
+              ? to.getVariableSend()
+              : step instanceof ConvertVariableDefinition convert ? convert.getName() : null;
+      if (unescaped.contains("variable." + variable)) {
+        noteUnescaped(step, "this step");
+      }
+    }
+    return notes.stream().distinct().toList();
+  }
+
+  private boolean hasStructure(ExpressionDefinition value) {
+    return STRUCTURE.matcher(assignments.outline(value)).find();
+  }
+
+  /** JSON and HTML are escaped at once. */
+  private boolean isUnescaped(ExpressionDefinition value) {
+    String outline = assignments.outline(value);
+    return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);
+  }
+
+  private boolean hasValues(ExpressionDefinition value) {
+    return !assignments.functions(value).isEmpty();
+  }
+
+  private void checkTemplate(ProcessorDefinition<?> step, ExpressionDefinition value) {
+    String outline = assignments.outline(value);
+    if (hasValues(value) && outline.startsWith("<") && !Html.is(outline)) {
+      note(
+          step,
+          "Twinbox does not escape the values in XML",
+          "Use `marshal`, or `validate` each value.");
+    }
+    if (sendsOtherFormat && hasValues(value) && !outline.equals("_") && !Json.begins(outline)) {
+      note(
+          step,
+          "the call sets a Content-Type in which Twinbox cannot escape values",
+          "If this text goes into that body, use `marshal`, or `validate` each value.");
+    }
+    for (String function : assignments.functions(value)) {
+      List<String> names = Assignments.readBy(function);
+      // Such as replace, with a template and a value.
+      boolean fillsIn =
+          names.size() > 1
+              ? names.stream().anyMatch(structured::contains)
+              : !names.isEmpty() && function.contains("\":");
+      if (!KEEPS_PIECES.matcher(function).matches()
+          && (fillsIn || names.stream().anyMatch(unescaped::contains))) {
+        noteUnescaped(step, function);
+      }
+    }
+    if (value instanceof MethodCallExpression bean
+        && Assignments.readBy(bean.getMethod() + " " + bean.getRef()).stream()
+            .anyMatch(unescaped::contains)) {
+      noteUnescaped(step, "this method");
+    }
+    if (value instanceof SimpleExpression simple
+        && isUnescaped(value)
+        && (simple.getTrimResult() != null
+            || (simple.getResultTypeName() != null
+                && !simple.getResultTypeName().endsWith("String")))) {
+      noteUnescaped(step, "an option of this expression");
+    }
+  }
+
+  private void checkCollecting(
+      ProcessorDefinition<?> step, String name, ExpressionDefinition value) {
+    if (ProcessorDefinitionHelper.isParentOfType(SplitDefinition.class, step, true)
+        && !name.startsWith("header.")
+        && Assignments.readBy(value).contains(name)) {
+      note(
+          step,
+          "each part of a `split` has its own %s, which is lost afterwards".formatted(name),
+          "To collect items, use `loop`.");
+    }
+  }
+
+  private void noteUnescaped(ProcessorDefinition<?> step, String what) {
+    note(
+        step,
+        what + " works on a template whose values are not escaped yet",
+        "Apply it to the values instead, or to ${body} after a `setBody`.");
+  }
+
+  private void note(ProcessorDefinition<?> step, String problem, String remedy) {
+    notes.add(Finding.at(step, problem, remedy).asNote());
+  }
+}

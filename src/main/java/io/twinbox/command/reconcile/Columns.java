@@ -1,0 +1,78 @@
+package io.twinbox.command.reconcile;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The columns that both statements of a pair return, in lower case.
+ *
+ * @param groups those that name a group
+ * @param totals those that are compared
+ */
+record Columns(List<String> groups, List<String> totals) {
+
+  enum ValueType {
+    EXACT_NUMBER,
+    FLOATING_POINT,
+    TIMESTAMP,
+    OTHER
+  }
+
+  /** A column of one statement, under the name that the statement gives it. */
+  record Column(String label, ValueType type) {
+
+    String name() {
+      return label.toLowerCase(Locale.ROOT);
+    }
+
+    boolean isTotal() {
+      return name().equals("total") || name().startsWith("total_");
+    }
+  }
+
+  /**
+   * @throws IllegalArgumentException if the statements cannot be compared
+   */
+  static Columns of(Pair pair, List<Column> bigQuery, List<Column> postgres) {
+    Set<String> names = validNames(pair.bigQuery(), bigQuery);
+    Set<String> others = validNames(pair.postgres(), postgres);
+    if (!names.equals(others)) {
+      throw new IllegalArgumentException(
+          "%s returns the columns %s, but %s returns %s. Give them the same names."
+              .formatted(pair.bigQuery(), names, pair.postgres(), others));
+    }
+    return of(bigQuery);
+  }
+
+  static Columns of(List<Column> columns) {
+    List<String> groups = new ArrayList<>();
+    List<String> totals = new ArrayList<>();
+    columns.forEach(column -> (column.isTotal() ? totals : groups).add(column.name()));
+    return new Columns(groups, totals);
+  }
+
+  static Set<String> validNames(Path file, List<Column> columns) {
+    if (columns.stream().noneMatch(Column::isTotal)) {
+      throw new IllegalArgumentException(
+          file + ": no column is compared. Name each sum total, or total_ and a word.");
+    }
+    Set<String> names = new TreeSet<>();
+    for (Column column : columns) {
+      if (!names.add(column.name())) {
+        throw new IllegalArgumentException(
+            "%s: two columns are named %s. Rename one.".formatted(file, column.name()));
+      }
+      if (column.type == ValueType.FLOATING_POINT
+          || (column.isTotal() && column.type != ValueType.EXACT_NUMBER)) {
+        throw new IllegalArgumentException(
+            "%s: column %s is not an exact number. Cast the amounts to NUMERIC before you add them up."
+                .formatted(file, column.name()));
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,168 @@
+package io.twinbox.command.reconcile;
+
+import io.twinbox.command.reconcile.Columns.Column;
+import io.twinbox.database.SqlResources;
+import io.twinbox.produce.Progress;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.PGCopyOutputStream;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+
+/**
+ * The results of a pair's statements, side by side. They are compared in temporary tables, so the
+ * heap does not grow with the number of groups.
+ */
+public final class Comparison {
+
+  private static final String CURRENCY = "currency";
+
+  private final NamedParameterJdbcTemplate jdbc;
+  private final String pair;
+  private final Columns columns;
+  private final List<Amount> totals = new ArrayList<>();
+  private long groups;
+  private long differing;
+  private boolean hasAmounts;
+
+  /** Nothing has been compared yet. */
+  Comparison(NamedParameterJdbcTemplate jdbc, String pair, Columns columns) {
+    this.jdbc = jdbc;
+    this.pair = pair;
+    this.columns = columns;
+  }
+
+  /** Reads the result of BigQuery's job, and compares it with the consumer's tables. */
+  void run(BigQueryTotals bigQuery, PostgresTotals postgres, Consumer<String> report) {
+    jdbc.getJdbcOperations().execute("TRUNCATE pg_temp.twinbox_amount");
+    postgres.load(columns);
+    jdbc.getJdbcOperations()
+        .execute((ConnectionCallback<Long>) connection -> copy(bigQuery, connection, report));
+    int currency = columns.groups().indexOf(CURRENCY);
+    jdbc.query(
+        SqlResources.read("sql/reconcile/compare-amounts.sql"),
+        Map.of("pair", pair, CURRENCY, currency + 1),
+        (RowCallbackHandler)
+            row -> {
+              totals.add(amount(row, currency < 0 ? List.of() : List.of(CURRENCY)));
+              groups += row.getInt("total") == 0 ? row.getLong("groups") : 0;
+              hasAmounts |= row.getBoolean("has_amounts");
+              differing = row.getLong("differing");
+            });
+  }
+
+  private long copy(BigQueryTotals bigQuery, Connection connection, Consumer<String> report)
+      throws SQLException {
+    PGCopyOutputStream table =
+        new PGCopyOutputStream(
+            connection.unwrap(PGConnection.class),
+            "COPY pg_temp.twinbox_amount (names, total, bigquery) FROM STDIN (FORMAT csv)");
+    try {
+      bigQuery.forEachRow(new Progress(report), row -> write(row, bigQuery.columns(), table));
+      return table.endCopy();
+    } finally {
+      if (table.isActive()) {
+        table.cancelCopy();
+      }
+    }
+  }
+
+  /** Writes a line for each total. The group is an array literal in a quoted field. */
+  private static void write(Object[] row, List<Column> columns, OutputStream table) {
+    StringJoiner names = new StringJoiner(",", "\"{", "}\"");
+    List<Object> totals = new ArrayList<>();
+    for (int i = 0; i < row.length; i++) {
+      if (columns.get(i).isTotal()) {
+        totals.add(row[i] == null ? "" : row[i]);
+      } else if (row[i] instanceof String name) {
+        names.add("\"\"" + name.replace("\\", "\\\\").replace("\"", "\\\"\"") + "\"\"");
+      } else {
+        names.add("NULL");
+      }
+    }
+    try {
+      for (int i = 0; i < totals.size(); i++) {
+        table.write(
+            (names + "," + i + "," + totals.get(i) + "\n").getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Amount amount(ResultSet row, List<String> groupColumns) throws SQLException {
+    String[] values = (String[]) row.getArray("names").getArray();
+    Map<String, String> group = new LinkedHashMap<>();
+    for (int i = 0; i < groupColumns.size(); i++) {
+      group.put(groupColumns.get(i), values[i]);
+    }
+    return new Amount(
+        group,
+        columns.totals().get(row.getInt("total")),
+        row.getBigDecimal("bigquery"),
+        row.getBigDecimal("postgres"));
+  }
+
+  /** Reads the differences in the order of their groups. */
+  public void forEachDifference(long limit, Consumer<Amount> difference) {
+    jdbc.getJdbcOperations()
+        .execute(
+            (ConnectionCallback<Void>)
+                connection -> {
+                  // Outside a transaction, the driver would read all rows at once.
+                  connection.setAutoCommit(false);
+                  try {
+                    jdbc.query(
+                        SqlResources.read("sql/reconcile/differences.sql"),
+                        Map.of("pair", pair, "limit", limit),
+                        (RowCallbackHandler)
+                            row -> difference.accept(amount(row, columns.groups())));
+                  } finally {
+                    connection.setAutoCommit(true);
+                  }
+                  return null;
+                });
+  }
+
+  public List<Amount> firstDifferences(long limit) {
+    List<Amount> first = new ArrayList<>();
+    forEachDifference(limit, first::add);
+    return first;
+  }
+
+  public List<String> groupColumns() {
+    return columns.groups();
+  }
+
+  /** The sums over all groups. */
+  public List<Amount> totals() {
+    return totals;
+  }
+
+  public long groups() {
+    return groups;
+  }
+
+  /** How many of the groups differ. */
+  public long differing() {
+    return differing;
+  }
+
+  /** False if both sides have no rows, or only zeros, as a sum over no rows may have. */
+  boolean hasAmounts() {
+    return hasAmounts;
+  }
+}

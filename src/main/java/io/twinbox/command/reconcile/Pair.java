@@ -1,0 +1,73 @@
+package io.twinbox.command.reconcile;
+
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import io.twinbox.produce.Script;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Two statements in a consumer's folder that must return the same totals. */
+public record Pair(Path folder, String name) {
+
+  /** Returns a folder's pairs, including those that lack a file. */
+  public static List<Pair> in(Path folder) {
+    return Folders.totals(folder).stream().map(name -> new Pair(folder, name)).toList();
+  }
+
+  /** Finds files that look like totals. Beside a valid pair, nobody would miss them. */
+  public static List<Finding> misnamedIn(Path folder) {
+    List<Path> valid =
+        in(folder).stream().flatMap(pair -> Stream.of(pair.bigQuery(), pair.postgres())).toList();
+    return Folders.list(folder, "[!.]*").stream()
+        .filter(
+            file ->
+                Folders.name(file)
+                    .matches("(?i)(?=.*total).*\\b(bigquery|bq|postgres\\w*|pg)\\b.*[^~]"))
+        .filter(file -> !valid.contains(file))
+        .map(
+            file ->
+                new Finding(
+                    file.toString(),
+                    1,
+                    "totals in a file of this name are not compared",
+                    "Name the pair NAME.totals.bigquery.sql and NAME.totals.postgres.sql."))
+        .toList();
+  }
+
+  Path bigQuery() {
+    return folder.resolve(name + ".totals.bigquery.sql");
+  }
+
+  Path postgres() {
+    return folder.resolve(name + ".totals.postgres.sql");
+  }
+
+  /** Finds the mistakes that can be found without running the statements. */
+  public List<Finding> check() {
+    String existing = (Files.exists(bigQuery()) ? bigQuery() : postgres()).toString();
+    if (!Folders.hasHandler(folder)) {
+      return List.of(
+          new Finding(
+              existing,
+              1,
+              "totals are compared for a consumer, and this folder has no handle.camel.yaml",
+              "Move both files of the pair to the consumer's folder."));
+    }
+    if (Files.exists(bigQuery()) && Files.exists(postgres())) {
+      return Script.in(bigQuery(), TopicFile.read(bigQuery())).stream().toList();
+    }
+    return Stream.of(bigQuery(), postgres())
+        .filter(file -> !Files.exists(file))
+        .map(
+            file ->
+                new Finding(
+                    existing,
+                    1,
+                    "there is nothing to compare these totals with",
+                    "Add %s.".formatted(Folders.name(file))))
+        .toList();
+  }
+}

@@ -1,0 +1,59 @@
+package io.twinbox.command.reconcile;
+
+import io.twinbox.command.reconcile.Columns.Column;
+import io.twinbox.config.QueryText;
+import io.twinbox.produce.LocalLimitException;
+import java.sql.Connection;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.springframework.core.env.Environment;
+
+/** Finds the mistakes in a pair that would otherwise show only when reconcile runs it. */
+public final class TotalsCheck {
+
+  private final Pair pair;
+  private List<Column> postgres;
+
+  public TotalsCheck(Pair pair) {
+    this.pair = pair;
+  }
+
+  /** Throws if a setting that the statement for BigQuery uses is missing, or is not a name. */
+  public void requireSettings(Environment settings) {
+    new QueryText(pair.bigQuery(), settings);
+  }
+
+  /**
+   * @throws IllegalArgumentException if the statement does not fit these tables
+   */
+  public void parseInPostgres(Connection tables) {
+    postgres =
+        new PostgresTotals(pair.postgres(), Ledger.jdbc(tables), Instant.EPOCH, Instant.now())
+            .columns();
+    Columns.validNames(pair.postgres(), postgres);
+  }
+
+  /**
+   * @param warning gets BigQuery's error
+   * @param note gets it instead if the local BigQuery lacks a table or a function
+   * @throws IllegalArgumentException if the columns do not fit those of the other statement
+   */
+  public void dryRun(Environment bigQuery, Consumer<String> warning, Consumer<String> note) {
+    try {
+      List<Column> columns =
+          new BigQueryTotals(
+                  pair.bigQuery(), bigQuery, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
+              .columns();
+      Columns.of(pair, columns, postgres == null ? columns : postgres);
+    } catch (IllegalStateException e) {
+      if (e instanceof LocalLimitException) {
+        note.accept(e.getMessage() + ", so these totals are not checked");
+      } else if (e.getMessage().contains("Not found: Table")) {
+        note.accept(e.getMessage() + ". Without its schema file, these totals are not checked");
+      } else {
+        warning.accept(e.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.twinbox.command.test;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.cloud.bigquery.QueryJobConfiguration;
+import com.google.cloud.bigquery.QueryParameterValue;
+import com.google.common.collect.Sets;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import io.twinbox.files.SqlText;
+import io.twinbox.files.TopicFile;
+import io.twinbox.produce.QueryTables;
+import io.twinbox.produce.TableName;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/** The tables of a folder's schema files, and the SQL that stands in for them in a test. */
+final class GivenTables {
+
+  /** The types that schema files and SQL name differently. */
+  private static final Map<String, String> SQL_TYPES =
+      Map.of("INTEGER", "INT64", "FLOAT", "FLOAT64", "BOOLEAN", "BOOL", "STRUCT", "RECORD");
+
+  private static final Pattern GEOGRAPHY_FUNCTION = Pattern.compile("(?i)\\b(ST|S2)_\\w+\\s*\\(");
+
+  private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
+
+  /** A hidden field of a row, with the value for the times that the test leaves out. */
+  private static final String ARRIVAL = "twinbox arrival";
+
+  private final Path topicDir;
+  private final boolean usesGeography;
+
+  /** The conditions that compare columns with @since or @until. */
+  private final String timeFilter;
+
+  /**
+   * @param sql the query that reads them
+   */
+  GivenTables(Path topicDir, String sql) {
+    this.topicDir = topicDir;
+    SqlText text = new SqlText(sql, SqlText.Dialect.BIGQUERY);
+    usesGeography = GEOGRAPHY_FUNCTION.matcher(text.code()).find();
+    timeFilter =
+        CONDITIONS
+            .splitAsStream(text.uncommented())
+            .filter(condition -> condition.matches("(?is).*@(since|until)\\b.*"))
+            .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the tables that have a schema file. */
+  List<String> names() {
+    return Folders.list(topicDir, "*.schema.json").stream()
+        .map(file -> Folders.name(file).replace(".schema.json", ""))
+        .toList();
+  }
+
+  /** Returns the rows of each table in a part of a test, and rejects unknown columns. */
+  Map<String, List<?>> rows(TestFile file, Object given) {
+    Map<String, List<?>> tables = new LinkedHashMap<>();
+    for (Map.Entry<String, Object> table : file.map(given).entrySet()) {
+      String[] columns =
+          Sets.union(columns(table.getKey()).keySet(), QueryTables.PSEUDO_COLUMNS.keySet())
+              .toArray(String[]::new);
+      file.list(table.getValue()).forEach(row -> file.map(row, columns));
+      tables.put(table.getKey(), file.list(table.getValue()));
+    }
+    return tables;
+  }
+
+  /** Returns the columns of a table as in BigQuery's schema files, by name. */
+  Map<String, JsonNode> columns(String table) {
+    String schema = Objects.requireNonNullElse(TableName.of(table).schemaIn(names()), table);
+    Path file = topicDir.resolve(schema + ".schema.json");
+    if (!Files.exists(file)) {
+      throw new IllegalArgumentException(
+          "the columns of %1$s are not known. Write them to a file: bq show --schema %1$s > %2$s"
+              .formatted(table, file));
+    }
+    Map<String, JsonNode> columns = new LinkedHashMap<>();
+    try {
+      for (JsonNode column : new ObjectMapper().readTree(TopicFile.read(file))) {
+        columns.put(column.path("name").asText(), column);
+      }
+    } catch (JsonProcessingException e) {
+      throw new StartupException(
+          new Finding(file.toString(), 1, e.getOriginalMessage(), "Correct it."));
+    }
+    columns.keySet().removeAll(QueryTables.PSEUDO_COLUMNS.keySet());
+    return columns;
+  }
+
+  /** Returns a row whose missing times are this one. */
+  static Map<Object, Object> arriving(Object row, Instant time) {
+    Map<Object, Object> dated = new LinkedHashMap<>(row == null ? Map.of() : (Map<?, ?>) row);
+    dated.put(ARRIVAL, time.toString());
+    return dated;
+  }
+
+  /** Returns the query for a table's rows, which it adds to the job; null if none are given. */
+  String subquery(
+      TableName table,
+      boolean withPseudoColumns,
+      Map<String, String> given,
+      QueryJobConfiguration.Builder job) {
+    List<String> names = table.in(given.keySet());
+    if (names.isEmpty()) {
+      return null;
+    }
+    List<String> columns = new ArrayList<>();
+    columns(names.get(names.size() - 1))
+        .forEach((name, type) -> columns.add(column(name, type, "given", "$", isFiltered(name))));
+    List<String> selects = new ArrayList<>();
+    for (String name : names) {
+      String rows = "given_" + List.copyOf(given.keySet()).indexOf(name);
+      job.addNamedParameter(rows, QueryParameterValue.string(given.get(name)));
+      selects.add(
+          "SELECT %s%s FROM UNNEST(JSON_QUERY_ARRAY(@%s)) AS given WITH OFFSET AS line"
+              .formatted(
+                  String.join(", ", columns),
+                  withPseudoColumns ? pseudoColumns(table.suffixOf(TableName.of(name))) : "",
+                  rows));
+    }
+    return "(" + String.join(" UNION ALL ", selects) + ")";
+  }
+
+  private String pseudoColumns(String suffix) {
+    StringBuilder columns = new StringBuilder();
+    for (String name : new TreeSet<>(QueryTables.PSEUDO_COLUMNS.keySet())) {
+      JsonNode type =
+          JsonNodeFactory.instance.objectNode().put("type", QueryTables.PSEUDO_COLUMNS.get(name));
+      String value =
+          suffix != null && name.equals("_TABLE_SUFFIX")
+              ? TextNode.valueOf(suffix).toString()
+              : value(type, "given", "$." + name, name.equals("_PARTITIONDATE"));
+      columns.append(", %s AS %s%s".formatted(value, QueryTables.PREFIX, name));
+    }
+    return columns.toString();
+  }
+
+  /** Whether the query filters by this column: without a value, a row would never be found. */
+  private boolean isFiltered(String column) {
+    return timeFilter.matches("(?is).*\\b%s\\b.*".formatted(Pattern.quote(column)));
+  }
+
+  /**
+   * Returns the expression of a column, with its name.
+   *
+   * @param record where the record's JSON is
+   * @param required whether it gets a value if the test leaves it out
+   */
+  private String column(
+      String name, JsonNode column, String record, String path, boolean required) {
+    return "%s AS `%s`"
+        .formatted(value(column, record, "%s.\"%s\"".formatted(path, name), required), name);
+  }
+
+  private String value(JsonNode column, String json, String path, boolean required) {
+    String type = column.path("type").asText().toUpperCase(Locale.ROOT);
+    type = SQL_TYPES.getOrDefault(type, type);
+    if (type.equals("RANGE")) {
+      type = "RANGE<%s>".formatted(column.path("rangeElementType").path("type").asText("DATE"));
+    } else if (type.equals("GEOGRAPHY") && !usesGeography) {
+      // The local BigQuery cannot build one, and in JSON it is the same text.
+      type = "STRING";
+    }
+    String mode = column.path("mode").asText();
+    String at = "(%s, '%s')".formatted(json, path);
+    if (mode.equals("REPEATED")) {
+      JsonNode item = column.<ObjectNode>deepCopy().without("mode");
+      return "ARRAY(SELECT %s FROM UNNEST(JSON_QUERY_ARRAY%s) AS item WITH OFFSET AS i ORDER BY i)"
+          .formatted(value(item, "item", "$", false), at);
+    }
+    String value =
+        switch (type) {
+          case "RECORD" ->
+              StreamSupport.stream(column.path("fields").spliterator(), false)
+                  .map(field -> column(field.path("name").asText(), field, json, path, false))
+                  .collect(
+                      Collectors.joining(
+                          ", ", "IF(JSON_QUERY%s IS NULL, NULL, STRUCT(".formatted(at), "))"));
+          case "STRING" -> "IFNULL(JSON_VALUE%1$s, JSON_QUERY%1$s)".formatted(at);
+          case "BYTES" -> "FROM_BASE64(JSON_VALUE%s)".formatted(at);
+          case "GEOGRAPHY" -> "ST_GEOGFROMTEXT(JSON_VALUE%s)".formatted(at);
+          case "JSON" -> "PARSE_JSON(JSON_QUERY%s)".formatted(at);
+          default -> "CAST(JSON_VALUE%s AS %s)".formatted(at, type);
+        };
+    if (!required && !mode.equals("REQUIRED")
+        || type.matches("RECORD|JSON|GEOGRAPHY|INTERVAL|RANGE.*")) {
+      return value;
+    }
+    String filler =
+        switch (type) {
+          case "STRING", "BYTES" -> "''";
+          case "BOOL" -> "FALSE";
+          case "DATE", "DATETIME", "TIME", "TIMESTAMP" ->
+              "IFNULL(TIMESTAMP(JSON_VALUE(given, '$.\"%s\"')), %s)"
+                  .formatted(
+                      ARRIVAL,
+                      "TIMESTAMP_ADD(TIMESTAMP '2026-01-01 00:00:00+00', INTERVAL line MINUTE)");
+          default -> "0";
+        };
+    return "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);
+  }
+}

@@ -1,0 +1,185 @@
+package io.twinbox.command.test;
+
+import com.google.protobuf.ByteString;
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.call.IdempotentCaller;
+import io.twinbox.config.KeyProperties;
+import io.twinbox.config.SettingsCheck;
+import io.twinbox.consume.DeadLetters;
+import io.twinbox.consume.MessageKey;
+import io.twinbox.errors.Causes;
+import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.TopicCamel;
+import io.twinbox.pubsub.Messages;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.RuntimeCamelException;
+import org.apache.camel.builder.RouteBuilder;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.ConnectionCallback;
+
+/**
+ * Runs a consumer's handler without the rest of Twinbox, on a database where nothing is committed.
+ */
+final class HandlerRunner implements AutoCloseable {
+
+  final Sandbox database;
+  private final CamelContext camel;
+  private final TestedCall call;
+  private final MessageKey keys;
+  private String role = "none";
+
+  HandlerRunner(Path topicDir, Environment settings, Sandbox database) {
+    SettingsCheck.requireValidFile(settings);
+    this.database = database;
+    keys = new MessageKey(KeyProperties.of(settings));
+    camel = TopicCamel.create(settings, database.connection);
+    ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
+    call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
+    folder.guard(database.connection, null);
+    addApply();
+    folder.startWithCamel();
+  }
+
+  /** The route apply, without the inbox. */
+  private void addApply() {
+    camel.getRegistry().bind("transactionManager", new SavepointTransactions(database));
+    try {
+      RouteBuilder.addRoutes(
+          camel,
+          routes ->
+              routes
+                  .from("direct:apply")
+                  .routeId("apply")
+                  .streamCache("false")
+                  .transacted()
+                  .to("direct:handle"));
+    } catch (Exception e) {
+      throw RuntimeCamelException.wrapRuntimeCamelException(e);
+    }
+  }
+
+  private PubsubMessage message(Map<String, Object> event) {
+    PubsubMessage.Builder message =
+        PubsubMessage.newBuilder()
+            .setMessageId((String) event.get("message_id"))
+            .setOrderingKey(Objects.toString(event.get("ordering_key"), ""))
+            .setData(ByteString.copyFrom((byte[]) event.get("payload")));
+    Rows.read((String) event.get("attributes"))
+        .properties()
+        .forEach(a -> message.putAttributes(a.getKey(), a.getValue().asText()));
+    return keys.withKey(message.build(), (String) event.get("key"));
+  }
+
+  /**
+   * Returns an event's key in the inbox. A stored message keeps that of its row.
+   *
+   * @throws IllegalStateException if it has none
+   */
+  String key(Map<String, Object> event) {
+    String key = event.get("key") instanceof String stored ? stored : keys.of(message(event));
+    if (key == null) {
+      throw new IllegalStateException(keys.requirement());
+    }
+    return key;
+  }
+
+  /** Whether the consumer has a call.camel.yaml. */
+  boolean makesCalls() {
+    return call != null;
+  }
+
+  /**
+   * Runs call.camel.yaml, and returns the response that the handler gets.
+   *
+   * @param response the service's response
+   * @param requests collects the requests that the route sends
+   */
+  String call(
+      Map<String, Object> event, TestedCall.Response response, List<TestedCall.Request> requests) {
+    try {
+      return call.run(message(event), key(event), response, requests, this::read);
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(Causes.describe(e), e);
+    }
+  }
+
+  private String read(ConnectionCallback<String> query) {
+    return database.undo(
+        () -> {
+          setRole(role);
+          return database.jdbc.getJdbcOperations().execute(query);
+        });
+  }
+
+  /** Gives the handler and the lookups a role during this work. With "none", they keep theirs. */
+  <T> T as(String name, Supplier<T> work) {
+    role = name;
+    try {
+      return work.get();
+    } finally {
+      role = "none";
+    }
+  }
+
+  private void setRole(String name) {
+    if (!role.equals("none")) {
+      database.execute("SET LOCAL ROLE " + name);
+    }
+  }
+
+  /**
+   * Runs call.camel.yaml for a test that leaves out the request. If there is one, the test's
+   * response stands for the route's result.
+   *
+   * @param response null if the test has none. The service then responds with an empty object
+   */
+  String responseIfRequested(Map<String, Object> event, String response) {
+    List<TestedCall.Request> requests = new ArrayList<>();
+    try {
+      String own =
+          call(
+              event,
+              new TestedCall.Response(200, Map.of(), Objects.toString(response, "{}")),
+              requests);
+      return requests.isEmpty() || response == null ? own : response;
+    } catch (IllegalStateException e) {
+      if (requests.isEmpty()) {
+        throw e;
+      }
+      // The route may have failed only because the test does not give all its responses.
+      return Objects.toString(response, "{}");
+    }
+  }
+
+  /**
+   * Applies an event as the route apply does.
+   *
+   * @param event a row of take-events.sql or last-events.sql
+   * @param response the result of call.camel.yaml; null if there is no call
+   * @throws IllegalStateException says why the event is rejected
+   */
+  void apply(Map<String, Object> event, String response) {
+    Exchange exchange = camel.getEndpoint("direct:apply").createExchange();
+    Messages.copy(message(event), exchange.getMessage());
+    exchange.setVariable(IdempotentCaller.RESPONSE, response);
+    setRole(role);
+    Exception failure =
+        camel.createProducerTemplate().send("direct:apply", exchange).getException();
+    setRole("none");
+    if (failure != null) {
+      throw new IllegalStateException(DeadLetters.reason(exchange, failure), failure);
+    }
+  }
+
+  @Override
+  public void close() {
+    camel.stop();
+  }
+}

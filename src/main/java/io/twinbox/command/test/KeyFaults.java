@@ -1,0 +1,160 @@
+package io.twinbox.command.test;
+
+import io.twinbox.command.test.GivenRows.Reading;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Finds the event keys of a test that lose or repeat events in production: a key with two payloads,
+ * and a key that changes while its row does not.
+ */
+final class KeyFaults {
+
+  private static final String TWO_PAYLOADS =
+      "different events have the event_key %s, so only the first was sent. ";
+
+  static final String OF_QUERY =
+      TWO_PAYLOADS
+          + "Add what tells them apart to the key: a version for a row that changes, or the id of a"
+          + " joined row. Compute a sum from all of its rows, not only those after @since";
+  static final String OF_TEST = TWO_PAYLOADS + "Give each event its own key";
+  static final String OF_HANDLER =
+      "the handler emits different events with the event_key %s, so only the first was sent. Add"
+          + " what tells them apart to the key, such as the number of the line";
+
+  private static final String NEW_KEY =
+      "reading the same rows again%s gives a new event, with the event_key %s, so they would take"
+          + " effect twice. Build the key only from the rows' own columns: not from GENERATE_UUID(),"
+          + " RAND(), ROW_NUMBER(), the current time, @since, or the rows that @since happens to select";
+  private static final String NEW_PAYLOAD =
+      "reading the same rows again%s gives the event_key %s another payload, which would not be"
+          + " sent. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
+          + " Compute a sum from all of its rows, not only those after @since";
+
+  /** Changes each part of a time, from the day to the microsecond. */
+  private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
+
+  private static final int EXAMPLES = 3;
+
+  private record Key(Object topic, Object eventKey) {}
+
+  private final TestFile file;
+
+  /** What the runs have read for each key. The outbox reports those with several payloads. */
+  private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
+
+  private final Set<String> reportedKeys = new HashSet<>();
+
+  /** The lines, by the message that they share. */
+  private final Map<String, List<String>> faults = new LinkedHashMap<>();
+
+  KeyFaults(TestFile file) {
+    this.file = file;
+  }
+
+  /** Returns a few examples of each kind of fault. */
+  List<String> all() {
+    return faults.values().stream().flatMap(lines -> lines.stream().limit(EXAMPLES)).toList();
+  }
+
+  /** Notes the keys that the outbox has got with a second payload since the last call. */
+  void findChanged(Sandbox database, Object part, String message) {
+    for (String key :
+        database.strings("SELECT event_key FROM produce_changed ORDER BY 1", Map.of())) {
+      if (reportedKeys.add(key)) {
+        add(message, file.at(part, message.formatted(key)));
+      }
+    }
+  }
+
+  /** For a test without `runs`: reads from the newest row on, as some later run would. */
+  void readNewestAgain(
+      Object part, List<Map<String, Object>> rows, GivenRows query, Reading first) {
+    Instant newest =
+        rows.stream()
+            .map(row -> (String) row.get("watermark"))
+            .filter(Objects::nonNull)
+            .map(Instant::parse)
+            .max(Comparator.naturalOrder())
+            .orElse(first.since());
+    try {
+      readAgain(part, rows, query, first.again(newest, null));
+    } catch (IllegalStateException e) {
+      add(e.getMessage(), file.at(part, "reading the same rows again fails: " + e.getMessage()));
+    }
+  }
+
+  /**
+   * Runs the query again on the same tables, at once and later.
+   *
+   * @param rows what it has just returned
+   * @param next what the next run would read
+   */
+  void readAgain(Object part, List<Map<String, Object>> rows, GivenRows query, Reading next) {
+    for (Map<String, Object> row : rows) {
+      byKey(List.of(row))
+          .forEach(
+              (key, payload) -> payloads.computeIfAbsent(key, k -> new HashSet<>()).add(payload));
+    }
+    if (rows.isEmpty() || query.isPlain() || faults.containsKey(NEW_KEY)) {
+      return;
+    }
+    Map<Key, ByteBuffer> again = byKey(query.events(next.again(next.since(), next.now())));
+    again.forEach((key, payload) -> compare(part, "", key, payload, true));
+    if (!query.usesClock() || faults.containsKey(NEW_KEY)) {
+      return;
+    }
+    // Time alone may bring new events, such as those of a month that has ended. So a new key is
+    // only a fault if it replaces another one: within the minute, or with the same payload.
+    Instant now = next.now() == null ? Instant.now() : next.now();
+    Instant endOfMinute = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).minusNanos(1000);
+    for (Instant time : List.of(endOfMinute, now.plus(NEXT_DAY))) {
+      Map<Key, ByteBuffer> later = byKey(query.events(next.again(next.since(), time)));
+      Map<Key, ByteBuffer> gone = new HashMap<>(again);
+      gone.keySet().removeAll(later.keySet());
+      later.forEach(
+          (key, payload) -> {
+            boolean replaces =
+                time.equals(endOfMinute) ? !gone.isEmpty() : gone.containsValue(payload);
+            compare(part, " a little later", key, payload, replaces);
+          });
+    }
+  }
+
+  private void compare(Object part, String when, Key key, ByteBuffer payload, boolean mustBeKnown) {
+    if (!payloads.containsKey(key)) {
+      if (mustBeKnown && !faults.containsKey(NEW_KEY)) {
+        add(NEW_KEY, file.at(part, NEW_KEY.formatted(when, key.eventKey)));
+      }
+    } else if (!payloads.get(key).contains(payload) && reportedKeys.add((String) key.eventKey)) {
+      add(NEW_PAYLOAD, file.at(part, NEW_PAYLOAD.formatted(when, key.eventKey)));
+    }
+  }
+
+  /** Returns the first payload of each key. */
+  private static Map<Key, ByteBuffer> byKey(List<Map<String, Object>> rows) {
+    Map<Key, ByteBuffer> payloads = new LinkedHashMap<>();
+    for (Map<String, Object> row : rows) {
+      if (row.get("event_key") != null && row.get("payload") instanceof byte[] payload) {
+        payloads.putIfAbsent(
+            new Key(row.get("topic_name"), row.get("event_key")), ByteBuffer.wrap(payload));
+      }
+    }
+    return payloads;
+  }
+
+  private void add(String kind, String line) {
+    faults.computeIfAbsent(kind, k -> new ArrayList<>()).add(line);
+  }
+}

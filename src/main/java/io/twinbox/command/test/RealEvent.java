@@ -1,0 +1,72 @@
+package io.twinbox.command.test;
+
+import com.google.common.base.Utf8;
+import io.twinbox.config.KeyProperties;
+import io.twinbox.database.SqlResources;
+import io.twinbox.operate.SqlOperations;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+
+/** Writes an event that really happened as a test. */
+public final class RealEvent {
+
+  private static final DumpSettings YAML =
+      DumpSettings.builder()
+          .setSchema(TestFile.SCHEMA)
+          .setDefaultFlowStyle(FlowStyle.BLOCK)
+          .setIndicatorIndent(2)
+          .setIndentWithIndicator(true)
+          .build();
+
+  private RealEvent() {}
+
+  /**
+   * @param id of an event in the outbox, or of a message that could not be applied
+   */
+  public static String asTest(String id, DataSource database, Environment settings) {
+    List<String> keyParts = KeyProperties.of(settings).parts();
+    List<Map<String, Object>> found =
+        new NamedParameterJdbcTemplate(database)
+            .queryForList(
+                SqlResources.read("sql/test/event.sql"),
+                SqlOperations.settings(settings).addValue("id", id));
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(
+          "There is no event %s. inbox-dead and outbox-dead list ids".formatted(id));
+    }
+    Map<String, Object> event = new LinkedHashMap<>(found.get(0));
+    Object reason = event.remove("reason");
+    if (!keyParts.contains("message-id")) {
+      event.remove("message_id");
+    }
+    event.values().removeIf(Objects::isNull);
+    event.replaceAll((part, value) -> readable(value));
+    Map<String, Object> test = new LinkedHashMap<>();
+    test.put("name", "Event %s takes effect".formatted(id));
+    test.put("events", List.of(event));
+    test.put("expect", Map.of());
+    return (reason == null ? "" : "# It failed: %s\n".formatted(reason))
+        + new Dump(YAML).dumpToString(List.of(test)).indent(-2);
+  }
+
+  /** JSON becomes YAML, other text stays a string, and other bytes stay bytes. */
+  private static Object readable(Object value) {
+    if (value instanceof byte[] bytes) {
+      if (!Utf8.isWellFormed(bytes)) {
+        return bytes;
+      }
+      String text = new String(bytes, StandardCharsets.UTF_8);
+      return Rows.read(text).isContainerNode() ? readable(text) : text;
+    }
+    return Rows.JSON.convertValue(Rows.read((String) value), Object.class);
+  }
+}

@@ -1,0 +1,74 @@
+package io.twinbox.command.test;
+
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import io.twinbox.operate.SqlOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import javax.sql.DataSource;
+import org.flywaydb.core.api.MigrationVersion;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** Creates a folder's tables on any server, in a schema that only the test's transaction sees. */
+public record Tables(DataSource dataSource, Path topicDir) implements TestDatabase {
+
+  @Override
+  public void prepare(Connection session) {
+    JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(session, true));
+    jdbc.execute(SqlResources.read("sql/test/create-schema.sql"));
+    migrations().forEach(jdbc::execute);
+    createFunctions(jdbc);
+    Folders.tables(topicDir).forEach(file -> run(file, jdbc));
+  }
+
+  /** Returns the statements of each of Twinbox's migrations, in their order. */
+  public static List<String> migrations() {
+    try {
+      return Arrays.stream(
+              new PathMatchingResourcePatternResolver().getResources("classpath:sql/schema/V*.sql"))
+          .map(Resource::getFilename)
+          .sorted(
+              Comparator.comparing(
+                  name -> MigrationVersion.fromVersion(name.replaceAll("V|__.*", ""))))
+          .map(name -> SqlResources.read("sql/schema/" + name))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Creates what tests ask PostgreSQL. Twinbox's tables must exist. */
+  public static void createFunctions(JdbcOperations session) {
+    session.execute(SqlResources.read("sql/test/functions.sql"));
+    session.execute(SqlResources.read("sql/test/comparable.sql"));
+  }
+
+  private static void run(Path file, JdbcOperations database) {
+    String sql = TopicFile.read(file);
+    try {
+      database.queryForList("SELECT pg_temp.run(?)", sql);
+    } catch (DataAccessException e) {
+      ServerErrorMessage error =
+          e.getMostSpecificCause() instanceof PSQLException refused
+              ? refused.getServerErrorMessage()
+              : null;
+      int line = error == null ? 1 : Finding.line(sql, error.getInternalPosition() - 1);
+      throw new IllegalArgumentException(
+          "%s:%d: %s".formatted(file, line, SqlOperations.message(e)), e);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.twinbox.command.test;
+
+import io.twinbox.errors.Causes;
+import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import io.twinbox.files.YamlLimits;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
+import org.snakeyaml.engine.v2.exceptions.ConstructorException;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.schema.JsonSchema;
+import org.snakeyaml.engine.v2.schema.Schema;
+
+/** A file with tests. It knows the line of each name, map and list in it. */
+final class TestFile extends StandardConstructor {
+
+  /** JSON's scalars, so that 01234 and no are strings, and YAML's ways to write null. */
+  static final Schema SCHEMA =
+      new JsonSchema() {
+        @Override
+        public ScalarResolver getScalarResolver() {
+          return (value, plain) ->
+              plain && value.matches("~|Null|NULL")
+                  ? Tag.NULL
+                  : super.getScalarResolver().resolve(value, plain);
+        }
+      };
+
+  /** Numbers keep their digits. */
+  private static final LoadSettings SETTINGS =
+      LoadSettings.builder()
+          .setSchema(SCHEMA)
+          .setTagConstructors(
+              Map.of(Tag.FLOAT, node -> new BigDecimal(((ScalarNode) node).getValue())))
+          .build();
+
+  /** A list item that begins like a test, and later an expectation. */
+  private static final Pattern TESTS =
+      Pattern.compile(
+          "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|runs|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
+
+  private static final String WOULD_NOT_RUN =
+      "these tests would not run. Name the file NAME.test.yaml, and keep it in the consumer's folder";
+
+  private final Path file;
+  private final IdentityHashMap<Object, Integer> lines = new IdentityHashMap<>();
+
+  private TestFile(Path file) {
+    super(SETTINGS);
+    this.file = file;
+  }
+
+  /**
+   * Returns the test files of a folder, by name.
+   *
+   * @throws IllegalArgumentException if a file looks like one of them but would not run
+   */
+  static List<TestFile> in(Path topicDir) {
+    List<TestFile> files = new ArrayList<>();
+    List<String> ignored = new ArrayList<>();
+    for (Path path : visibleFiles(topicDir, 3)) {
+      TestFile file = new TestFile(path);
+      if (topicDir.relativize(path).getNameCount() == 1 && path.toString().endsWith(".test.yaml")) {
+        files.add(file);
+      } else if (looksLikeTests(path)) {
+        ignored.add(file.at(path, WOULD_NOT_RUN));
+      }
+    }
+    if (!ignored.isEmpty()) {
+      throw new IllegalArgumentException(String.join("\n", ignored));
+    }
+    return files;
+  }
+
+  /** Includes the files of subfolders, unless these are consumers of their own. */
+  private static List<Path> visibleFiles(Path folder, int depth) {
+    List<Path> files = new ArrayList<>();
+    for (Path entry : Folders.list(folder, "[!.]*")) {
+      if (!Files.isDirectory(entry)) {
+        files.add(entry);
+      } else if (depth > 1 && !Folders.hasHandler(entry)) {
+        files.addAll(visibleFiles(entry, depth - 1));
+      }
+    }
+    return files;
+  }
+
+  /** Backups such as a.test.yaml.orig do not count. */
+  private static boolean looksLikeTests(Path file) {
+    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
+    return name.matches(".*\\.tests?\\.ya?ml")
+        || name.matches(".*\\.(ya?ml?|json|txt|tests?)")
+            && Files.isRegularFile(file)
+            && TESTS.matcher(TopicFile.beginning(file)).find();
+  }
+
+  List<?> tests() {
+    String text = TopicFile.read(file);
+    YamlLimits.check(file.toString(), text);
+    try {
+      List<?> tests = list(new Load(SETTINGS, this).loadFromString(text));
+      if (tests.isEmpty()) {
+        throw mistake(tests, "this file has no tests. Add one, or delete the file");
+      }
+      return tests;
+    } catch (MarkedYamlEngineException e) {
+      e.getProblemMark().ifPresent(mark -> lines.put(e, mark.getLine() + 1));
+      throw mistake(e, e.getProblem());
+    } catch (YamlEngineException | StackOverflowError e) {
+      throw mistake(e, Causes.describe(e));
+    }
+  }
+
+  @Override
+  protected Object constructObject(Node node) {
+    if (node.isRecursive()) {
+      throw new ConstructorException(
+          "", Optional.empty(), "this part contains an alias of itself", node.getStartMark());
+    }
+    Object part = super.constructObject(node);
+    node.getStartMark().ifPresent(mark -> lines.put(part, mark.getLine() + 1));
+    return part;
+  }
+
+  /** A message about a part, with its file and line. */
+  String at(Object part, String message) {
+    return "%s:%d: %s".formatted(file, lines.getOrDefault(part, 1), message);
+  }
+
+  IllegalArgumentException mistake(Object part, String message) {
+    return new IllegalArgumentException(at(part, message));
+  }
+
+  List<?> list(Object part) {
+    if (part == null) {
+      return List.of();
+    }
+    if (part instanceof List<?> list) {
+      return list;
+    }
+    throw mistake(part, "this must be a list: write `- ` before each item");
+  }
+
+  /**
+   * @param names the keys that the map may have; none to allow any
+   */
+  @SuppressWarnings("unchecked")
+  Map<String, Object> map(Object part, String... names) {
+    if (part != null && !(part instanceof Map)) {
+      throw mistake(part, "this must be a map: write `name: value`");
+    }
+    Map<String, Object> map = part == null ? Map.of() : (Map<String, Object>) part;
+    for (Object name : map.keySet()) {
+      if (!(name instanceof String key)) {
+        throw mistake(part, "the key `" + name + "` must be in quotes");
+      }
+      if (names.length > 0 && !List.of(names).contains(key)) {
+        throw mistake(name, "unknown key `" + name + "`. Valid keys: " + String.join(", ", names));
+      }
+    }
+    return map;
+  }
+}

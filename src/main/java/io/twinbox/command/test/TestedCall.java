@@ -1,0 +1,131 @@
+package io.twinbox.command.test;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.Setting;
+import io.twinbox.pubsub.Messages;
+import io.twinbox.request.BodyEncoder;
+import io.twinbox.request.Lookups;
+import io.twinbox.request.ObservedRequest;
+import io.twinbox.request.RequestRunner;
+import io.twinbox.request.RequestSequence;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.http.HttpComponent;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.io.entity.StringEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
+import org.apache.hc.core5.net.WWWFormCodec;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** Runs a consumer's {@code call.camel.yaml} in a test, with a stub in place of the service. */
+final class TestedCall {
+
+  /** A request that the route has sent. */
+  record Request(ClassicHttpRequest head, String body) {
+
+    /** Returns the request as a test writes it, with these headers and form fields. */
+    Map<String, Object> parts(Set<String> headers, Set<String> fields) {
+      Map<String, String> values = new HashMap<>();
+      for (String name : headers) {
+        Header header = head.getFirstHeader(name);
+        values.put(name, header == null ? null : header.getValue());
+      }
+      Map<String, String> form = new HashMap<>();
+      fields.forEach(name -> form.put(name, null));
+      if (head.getEntity() != null && BodyEncoder.isForm(head.getEntity().getContentType())) {
+        WWWFormCodec.parse(body, StandardCharsets.UTF_8)
+            .forEach(field -> form.put(field.getName(), field.getValue()));
+      }
+      return ImmutableMap.of(
+          "method",
+          head.getMethod(),
+          "path",
+          head.getPath(),
+          "headers",
+          values,
+          "body",
+          body,
+          "form",
+          form);
+    }
+  }
+
+  /** What the service responds to each request. */
+  record Response(int status, Map<String, String> headers, String body) {}
+
+  private final CamelContext camel;
+  private final Properties secrets = new Properties();
+  private final boolean atMostOnce;
+  private List<Request> requests;
+  private Response response;
+
+  /** A setting outside topic.properties may be a secret, so the test sends its name instead. */
+  TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
+    this.camel = camel;
+    atMostOnce =
+        Binder.get(settings).bind("twinbox.consume.repeat-call", Duration.class).get().isZero();
+    for (String scheme : List.of("http", "https")) {
+      camel
+          .getComponent(scheme, HttpComponent.class)
+          .setHttpClientConfigurer(
+              client ->
+                  client.addExecInterceptorAfter(
+                      ObservedRequest.NAME, "test", (request, s, chain) -> answer(request)));
+    }
+    folder.settings().stream()
+        .map(Setting::name)
+        .filter(name -> TopicSettings.inFile(settings, name).isEmpty())
+        .forEach(name -> secrets.put(name, name));
+  }
+
+  private ClassicHttpResponse answer(ClassicHttpRequest request) throws IOException, HttpException {
+    requests.add(
+        new Request(
+            request, request.getEntity() == null ? "" : EntityUtils.toString(request.getEntity())));
+    ClassicHttpResponse answer = new BasicClassicHttpResponse(response.status);
+    response.headers.forEach(answer::setHeader);
+    answer.setEntity(new StringEntity(response.body, ContentType.APPLICATION_JSON));
+    return answer;
+  }
+
+  /**
+   * Returns the response for the handler.
+   *
+   * @param answer the service's response to each request
+   * @param received gets the requests
+   */
+  String run(
+      PubsubMessage message,
+      String key,
+      Response answer,
+      List<Request> received,
+      Lookups.Database tables) {
+    response = answer;
+    requests = received;
+    camel.getPropertiesComponent().setLocalProperties(secrets);
+    try {
+      return new RequestRunner(camel.createProducerTemplate())
+          .run(
+              request -> Messages.copy(message, request),
+              new RequestSequence(key, false, atMostOnce, tables));
+    } finally {
+      camel.getPropertiesComponent().setLocalProperties(null);
+    }
+  }
+}

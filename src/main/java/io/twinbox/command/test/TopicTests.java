@@ -1,0 +1,96 @@
+package io.twinbox.command.test;
+
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Runs the tests in a consumer's folder, which docs/test-a-topic.md describes. */
+public final class TopicTests {
+
+  /**
+   * @param mistakes a line for each; none if the test passes
+   * @param warnings faults that do not fail a test without `runs`
+   * @param skipped what the local BigQuery lacks for it; null if it has run
+   */
+  public record Result(String test, List<String> mistakes, List<String> warnings, String skipped) {
+
+    public Result(String test, List<String> mistakes) {
+      this(test, mistakes, List.of(), null);
+    }
+
+    public boolean passed() {
+      return !failed() && skipped == null;
+    }
+
+    public boolean failed() {
+      return !mistakes.isEmpty();
+    }
+  }
+
+  private TopicTests() {}
+
+  /**
+   * @param server any PostgreSQL; nothing is committed there
+   * @param others settings that override the folder's and the environment
+   */
+  public static List<Result> run(Path topicDir, DataSource server, Map<String, Object> others)
+      throws Exception {
+    return run(topicDir, () -> new Tables(server, topicDir), others);
+  }
+
+  /**
+   * @param provider is asked only if the folder has something to test
+   */
+  public static List<Result> run(
+      Path topicDir, Supplier<TestDatabase> provider, Map<String, Object> others) throws Exception {
+    ConfigurableEnvironment settings = TopicSettings.read(topicDir, others);
+    List<TestCase> tests = new ArrayList<>();
+    for (TestFile file : TestFile.in(topicDir)) {
+      file.tests().forEach(test -> tests.add(new TestCase(file, test, settings)));
+    }
+    List<Result> results = new ArrayList<>();
+    if (tests.isEmpty() && !Folders.hasHandler(topicDir)) {
+      return results;
+    }
+    try (TestDatabase tables = provider.get();
+        Sandbox database = new Sandbox(tables.dataSource(), "10s")) {
+      tables.prepare(database.connection.getConnection());
+      try (HandlerRunner handler = new HandlerRunner(topicDir, settings, database)) {
+        for (TestCase test : tests) {
+          results.add(test.run(handler, tables));
+        }
+      }
+    }
+    return results;
+  }
+
+  /** Checks a folder with the tables that the database has. */
+  public static List<Finding> check(Path topicDir, DataSource server, Consumer<Finding> warnings)
+      throws SQLException {
+    try (Sandbox database = new Sandbox(server, "0")) {
+      return FolderCheck.check(topicDir, database.connection, warnings);
+    }
+  }
+
+  /** Checks a folder with the tables that its tests have. */
+  public static List<Finding> checkWithTables(
+      Path topicDir, TestDatabase tables, Consumer<Finding> warnings) throws SQLException {
+    try (Sandbox database = new Sandbox(tables.dataSource(), "10s")) {
+      Connection session = database.connection.getConnection();
+      tables.prepare(session);
+      return FolderCheck.check(
+          topicDir, database.connection, warnings, statement -> tables.check(session, statement));
+    }
+  }
+}

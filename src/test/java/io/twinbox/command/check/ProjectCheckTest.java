@@ -1,0 +1,71 @@
+package io.twinbox.command.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.files.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProjectCheckTest {
+
+  @TempDir private Path project;
+
+  private void folder(String name, String topic, String subscription) throws IOException {
+    Path dir = Files.createDirectories(project.resolve(name));
+    Files.writeString(dir.resolve("handle.camel.yaml"), "");
+    Files.writeString(
+        dir.resolve("topic.properties"),
+        "topic.name=%s\nsubscription.name=%s\ntwinbox.consumer=ledger"
+            .formatted(topic, subscription));
+  }
+
+  private List<String> findings() {
+    return ProjectCheck.check(Folders.in(List.of(project))).stream()
+        .map(finding -> finding.toString().replace(project + "/", ""))
+        .toList();
+  }
+
+  @Test
+  void aCopiedConsumerMustHaveItsTopicsNameAndASubscriptionOfItsOwn() throws IOException {
+    folder("orders", "orders", "orders-ledger");
+    folder("orders/billing", "orders", "orders-billing");
+    folder("orders/mail", "${ENVIRONMENT}-orders", "${ENVIRONMENT}-mail");
+    folder("target/classes/orders", "orders", "orders-ledger");
+    assertThat(findings()).isEmpty();
+
+    folder("orders/copy", "oders", "orders-billing");
+    assertThat(findings())
+        .satisfiesExactly(
+            topic -> assertThat(topic).startsWith("orders/copy/topic.properties:1: topic.name is"),
+            subscription ->
+                assertThat(subscription)
+                    .startsWith(
+                        "orders/copy/topic.properties:2: orders/billing has the subscription"));
+  }
+
+  @Test
+  void twoConsumersWithOneNameAreFound() throws IOException {
+    folder("a", "orders", "orders-a");
+    folder("b", "orders", "orders-b");
+
+    assertThat(ProjectCheck.sharedNames(Folders.in(List.of(project))))
+        .singleElement()
+        .asString()
+        .startsWith(project.resolve("b/topic.properties") + ":3: " + project.resolve("a"));
+  }
+
+  @Test
+  void aFindingNamesTheLineThatSetsTheValue() throws IOException {
+    folder("orders", "orders", "orders-ledger");
+    folder("orders/copy", "", "");
+    Files.writeString(
+        project.resolve("orders/copy/topic.properties"),
+        "# A copy\nTOPIC_NAME=oders\n# Changing topic.name needs accept-name\n");
+
+    assertThat(findings()).singleElement().asString().startsWith("orders/copy/topic.properties:2:");
+  }
+}

@@ -1,0 +1,143 @@
+package io.twinbox.command.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import io.twinbox.files.SqlText;
+import io.twinbox.produce.RowLimit;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What `check` sees in the text of a query. */
+class QueryWarningsTest {
+
+  private static final long SEED = Long.getLong("seed", 71);
+
+  static List<String> queries() {
+    return Stream.of(SqlResources.read("query-warnings.sql").split("\n\n"))
+        .skip(1)
+        .map(query -> query.replace("NEW", "ts >= @since AND ts < @until"))
+        .toList();
+  }
+
+  private static List<Finding> warnings(String query) {
+    return QueryWarnings.in("query.sql", new SqlText(query, SqlText.Dialect.BIGQUERY));
+  }
+
+  @ParameterizedTest
+  @MethodSource("queries")
+  void exactlyTheMarkedLinesGetAWarning(String query) {
+    List<Finding> warnings = warnings(query);
+    List<String> lines = query.lines().toList();
+
+    assertThat(warnings)
+        .as(query)
+        .map(Finding::line)
+        .isEqualTo(
+            IntStream.rangeClosed(1, lines.size())
+                .filter(line -> lines.get(line - 1).contains(" -- "))
+                .boxed()
+                .toList());
+    warnings.forEach(
+        warning ->
+            assertThat(warning.problem()).contains(lines.get(warning.line() - 1).split(" -- ")[1]));
+  }
+
+  @Test
+  void theRecipesTheExamplesAndTheTemplateGetNone() throws Exception {
+    List<String> queries = new ArrayList<>();
+    Pattern.compile("(?s)```sql\n(.*?)```")
+        .matcher(Files.readString(Path.of("docs/query.md")))
+        .results()
+        .forEach(recipe -> queries.add(recipe.group(1)));
+    for (Path folder :
+        Folders.in(List.of(Path.of("topics"), Path.of("examples"), Path.of("src/dev/resources")))) {
+      if (Folders.hasQuery(folder)) {
+        queries.add(Files.readString(folder.resolve("query.sql")));
+      }
+    }
+    assertThat(queries).allSatisfy(query -> assertThat(warnings(query)).isEmpty());
+  }
+
+  @Test
+  void aWarningIsNotAMistake(@TempDir Path topic) throws Exception {
+    Files.writeString(topic.resolve("query.sql"), queries().get(0));
+    List<Finding> warnings = new ArrayList<>();
+
+    assertThat(FolderCheck.check(topic, null, warnings::add)).isEmpty();
+    assertThat(warnings).singleElement().asString().contains("query.sql:2: rows beyond this LIMIT");
+  }
+
+  @Test
+  void commentsSpacesAndLetterCaseChangeNothing() {
+    Random random = new Random(SEED);
+    List<String> gaps = List.of(" ", "\t", "  ", " /* LIMIT 1) RAND( ' */ ");
+    for (String query : queries()) {
+      String edited =
+          Stream.of(query.replace("/* LIMIT 5 */", "").split(" "))
+              .map(word -> random.nextBoolean() ? word.toLowerCase(Locale.ROOT) : word)
+              .map(word -> word + gaps.get(random.nextInt(gaps.size())))
+              .collect(Collectors.joining());
+      assertThat(warnings(edited)).as("seed %d: %s", SEED, edited).isEqualTo(warnings(query));
+    }
+  }
+
+  @Test
+  void noTextMakesItFail() {
+    Random random = new Random(SEED);
+    List<String> queries = queries();
+    List<String> all = words(String.join(" ", queries));
+    for (int i = 0; i < Integer.getInteger("cases", 1_000); i++) {
+      List<String> words = new ArrayList<>(words(queries.get(random.nextInt(queries.size()))));
+      for (int edits = 1 + random.nextInt(6); edits > 0; edits--) {
+        words.set(
+            random.nextInt(words.size()),
+            random.nextBoolean() ? "" : all.get(random.nextInt(all.size())));
+      }
+      SqlText query = new SqlText(String.join(" ", words), SqlText.Dialect.BIGQUERY);
+      assertThatCode(
+              () -> {
+                warnings(query.toString());
+                assertThat(new RowLimit(query).query().replaceAll("\\d", ""))
+                    .isEqualTo(query.toString().replaceAll("\\d", ""));
+              })
+          .as("seed %d: %s", SEED, query)
+          .doesNotThrowAnyException();
+    }
+  }
+
+  private static List<String> words(String query) {
+    return List.of(query.split(" +|(?=[(),])|(?<=[(),])"));
+  }
+
+  @Test
+  @Timeout(20)
+  void deepAndLongQueriesTakeNoTime() {
+    assertThat(warnings("(".repeat(20_000) + "SELECT 1" + ")".repeat(20_000))).isEmpty();
+    String selfJoins =
+        IntStream.range(0, 60)
+            .mapToObj(
+                i -> ", t%d AS (SELECT a.k || b.k AS k FROM t%2$d a, t%2$d b)".formatted(i + 1, i))
+            .collect(Collectors.joining());
+    assertThat(
+            warnings(
+                "WITH t0 AS (SELECT RAND() AS k)" + selfJoins + " SELECT k AS event_key FROM t60"))
+        .hasSize(1);
+  }
+}
