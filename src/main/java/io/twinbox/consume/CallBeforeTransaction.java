@@ -1,8 +1,8 @@
 package io.twinbox.consume;
 
-import io.twinbox.call.Event;
-import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.handler.call.Event;
+import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.pubsub.Messages;
 import java.util.concurrent.Semaphore;
 import org.apache.camel.Exchange;

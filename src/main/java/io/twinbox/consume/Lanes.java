@@ -3,8 +3,8 @@ package io.twinbox.consume;
 import static com.google.common.collect.Iterators.filter;
 
 import com.google.common.primitives.Longs;
-import io.twinbox.call.Pace;
 import io.twinbox.database.Pause;
+import io.twinbox.handler.call.Pace;
 import io.twinbox.pubsub.Messages;
 import java.time.Duration;
 import java.util.ArrayDeque;

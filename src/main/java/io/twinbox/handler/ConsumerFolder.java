@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.NumericSimpleLanguage;
-import io.twinbox.camel.RouteSource;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.handler.camel.NumericSimpleLanguage;
+import io.twinbox.handler.camel.RouteSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,12 +1,12 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Steps;
-import io.twinbox.camel.StrictMode;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.parameters.JdbcValues;
-import io.twinbox.parameters.SqlParameterBinder;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.StrictMode;
+import io.twinbox.handler.parameters.JdbcValues;
+import io.twinbox.handler.parameters.SqlParameterBinder;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.StrictDecoding;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
-import io.twinbox.request.LookupStep;
-import io.twinbox.request.RequestSequence;
+import io.twinbox.handler.camel.StrictDecoding;
+import io.twinbox.handler.request.LookupStep;
+import io.twinbox.handler.request.RequestSequence;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
-import io.twinbox.request.HttpSteps;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.HttpSteps;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
 import com.google.common.collect.Sets;
-import io.twinbox.camel.RouteSource;
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
+import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.camel.Steps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

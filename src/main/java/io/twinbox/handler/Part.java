@@ -1,7 +1,7 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Steps;
 import io.twinbox.files.Folders;
+import io.twinbox.handler.camel.Steps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.RouteSource;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.MisnamedFiles;
+import io.twinbox.handler.camel.RouteSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Brackets;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
-import io.twinbox.parameters.ParameterTypes;
-import io.twinbox.parameters.SqlParameters;
+import io.twinbox.handler.camel.Brackets;
+import io.twinbox.handler.parameters.ParameterTypes;
+import io.twinbox.handler.parameters.SqlParameters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;

@@ -1,8 +1,8 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Brackets;
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.Brackets;
+import io.twinbox.handler.camel.Steps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.Html;
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
+import io.twinbox.handler.camel.Html;
+import io.twinbox.handler.camel.Steps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.RouteSource;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.UriPath;
-import io.twinbox.request.HttpSteps;
+import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.request.HttpSteps;
 import java.io.File;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;

@@ -1,10 +1,10 @@
 package io.twinbox.handler;
 
-import io.twinbox.camel.StrictMode;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
+import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.operate.SqlFile;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -8,9 +8,9 @@ import static org.mockito.Mockito.when;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.call.Pace;
 import io.twinbox.consume.Lanes.Run;
 import io.twinbox.database.Pause;
+import io.twinbox.handler.call.Pace;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.twinbox.command.check;
 
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.Steps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

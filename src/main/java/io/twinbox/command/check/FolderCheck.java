@@ -1,6 +1,5 @@
 package io.twinbox.command.check;
 
-import io.twinbox.camel.Steps;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -9,6 +8,7 @@ import io.twinbox.handler.CamelErrors;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.Statement;
 import io.twinbox.handler.TopicCheck;
+import io.twinbox.handler.camel.Steps;
 import io.twinbox.produce.TopicQuery;
 import java.nio.file.Files;
 import java.nio.file.Path;

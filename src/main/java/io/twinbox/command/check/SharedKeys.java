@@ -1,8 +1,8 @@
 package io.twinbox.command.check;
 
-import io.twinbox.camel.Steps;
 import io.twinbox.errors.Finding;
-import io.twinbox.request.RequestRunner;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.RequestRunner;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.twinbox.command.test;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.call.IdempotentCaller;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.consume.DeadLetters;
@@ -10,6 +9,7 @@ import io.twinbox.consume.MessageKey;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.TopicCamel;
+import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.pubsub.Messages;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,23 @@
+package io.twinbox.handler.call;
+
+import jakarta.validation.constraints.AssertTrue;
+import jakarta.validation.constraints.NotNull;
+import java.time.Duration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.validation.annotation.Validated;
+
+/** Settings of calls. {@code application.properties} documents them. */
+@Validated
+@ConfigurationProperties("twinbox.consume")
+record CallProperties(@NotNull Duration repeatCall) {
+
+  boolean atMostOnce() {
+    return repeatCall.isZero();
+  }
+
+  /** A number without a unit would be milliseconds. */
+  @AssertTrue(message = "repeat-call must be 0s or at least a minute, with a unit, such as 23h")
+  boolean isRepeatCallUsable() {
+    return repeatCall == null || atMostOnce() || repeatCall.toMinutes() >= 1;
+  }
+}

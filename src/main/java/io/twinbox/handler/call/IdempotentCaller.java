@@ -1,0 +1,212 @@
+package io.twinbox.handler.call;
+
+import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.Timer;
+import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.TwinboxProperties;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.errors.SqlState;
+import io.twinbox.files.Folders;
+import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.call.OpenCalls.Known;
+import io.twinbox.handler.request.CallException;
+import io.twinbox.handler.request.Lookups;
+import io.twinbox.handler.request.RequestRunner;
+import io.twinbox.handler.request.RequestSequence;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.apache.camel.Message;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
+
+/**
+ * Calls an external service for a message, before its transaction, if the consumer has a {@code
+ * call.camel.yaml}.
+ *
+ * <p>The service recognises a repeated request by its idempotency key. So a call whose outcome is
+ * unknown can be repeated, but only by the same route, and while the service remembers the key. If
+ * the service knows no keys, the call is made at most once, and an operator decides about the rest.
+ */
+@Component
+@ConditionalOnRouteSet("consume")
+public class IdempotentCaller {
+
+  /** The variable that holds the response in {@code handle.camel.yaml}. */
+  public static final String RESPONSE = "response";
+
+  private static final String SAFE_TO_REPLAY =
+      ". An earlier request has succeeded, and inbox-replay repeats it with the same key, which is safe";
+
+  private static final String FINISH_BY_HAND =
+      "Look at the service, make the missing requests by hand, and run call-answer";
+
+  private static final String NOT_REPEATED =
+      "The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the"
+          + " service, then run call-answer or call-never-made";
+
+  private final RequestRunner route;
+  private final OpenCalls openCalls;
+  private final boolean atMostOnce;
+  private final Pace pace;
+  private final Timer answered = Metrics.timer("twinbox.call", "outcome", "answered");
+  private final Timer refused = Metrics.timer("twinbox.call", "outcome", "refused");
+  private final Timer outage = Metrics.timer("twinbox.call", "outcome", "outage");
+
+  private volatile boolean hasRoute;
+
+  /** Null if the consumer makes no calls, and until its folder is loaded. */
+  private volatile RouteVersion routeVersion;
+
+  IdempotentCaller(
+      RequestRunner route,
+      OpenCalls openCalls,
+      TwinboxProperties properties,
+      CallProperties calls) {
+    this.atMostOnce = calls.atMostOnce();
+    this.pace = new Pace(Clock.systemUTC(), atMostOnce);
+    this.route = route;
+    this.openCalls = openCalls;
+    this.hasRoute = Folders.hasCall(properties.topicDir());
+  }
+
+  @EventListener
+  void use(ConsumerFolder folder) {
+    routeVersion =
+        folder.callRoutes().isEmpty()
+            ? null
+            : RouteVersion.of(folder.callRoutes(), folder.callFiles());
+    hasRoute = routeVersion != null;
+  }
+
+  public boolean hasRoute() {
+    return hasRoute;
+  }
+
+  public Pace pace() {
+    return pace;
+  }
+
+  /** Notes that an event was published before, so its call may have been made since this time. */
+  public void republished(String key, String since) {
+    openCalls.republished(key, since);
+  }
+
+  /**
+   * Makes the call, unless its response is known, or the message is a duplicate or has to wait.
+   *
+   * @param request copies the message into that of the route
+   * @param tables reads the consumer's tables as they are now
+   */
+  public void call(
+      Event event, CallOutcome outcome, Consumer<Message> request, Lookups.Database tables) {
+    RouteVersion version = routeVersion;
+    Known known = event.key() == null || version == null ? null : openCalls.begin(event, version);
+    if (known != null) {
+      outcome.began = known.began();
+      // An operator may have corrected the response.
+      outcome.response = known.answer() == null ? outcome.response : known.answer();
+    }
+    if (known == null || outcome.response != null) {
+      pace.passTurn(event.stored());
+    } else if (known.waived()) {
+      outcome.notCarriedOut = true;
+      pace.passTurn(event.stored());
+    } else if (known.forgotten() && known.atMostOnce()) {
+      pace.passTurn(event.stored());
+      throw notRepeated(known);
+    } else if (known.forgotten() || known.routeChanged()) {
+      pace.passTurn(event.stored());
+      throw new RetryException(
+          Retry.NEVER,
+          "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s"
+              .formatted(
+                  known.key(),
+                  known.firstMade(),
+                  known.forgotten()
+                      ? "the service may have forgotten the key"
+                      : "call.camel.yaml or Twinbox has changed since, or a file or jar that the call uses, so a repeat may have another key",
+                  known.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
+    } else {
+      Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
+      RequestSequence call =
+          new RequestSequence(known.key(), known.maybeBusy(), atMostOnce, sameRows);
+      request(event, call, known.partlyDone(), outcome, request);
+    }
+  }
+
+  private static RetryException notRepeated(Known known) {
+    if (known.maybeBusy()) {
+      return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
+    }
+    // After a replay, the operator still needs the first error, and its group.
+    return new RetryException(
+        Retry.NEVER,
+        known.finalError() != null
+            ? known.finalError()
+            : leftToOperator(
+                "No result is recorded, as after a crash, a restore or outbox-republish",
+                known.partlyDone()));
+  }
+
+  /** Failures are grouped by how their text begins. */
+  private static String leftToOperator(String error, boolean partlyDone) {
+    return partlyDone
+        ? "An earlier request has succeeded, so the call is never repeated. %s. %s"
+            .formatted(error, FINISH_BY_HAND)
+        : error + ". " + NOT_REPEATED;
+  }
+
+  private void request(
+      Event event,
+      RequestSequence call,
+      boolean wasPartlyDone,
+      CallOutcome outcome,
+      Consumer<Message> request) {
+    Timer.Sample start = Timer.start();
+    Instant began = pace.began();
+    try {
+      outcome.response = route.run(request, call);
+      outcome.notCarriedOut = !call.hasSent();
+      if (outcome.notCarriedOut) {
+        outcome.releaseRows = call::releaseRows;
+      }
+      if (call.hasRequested()) {
+        pace.succeeded();
+        start.stop(answered);
+      } else {
+        pace.passTurn(event.stored());
+      }
+    } catch (CallException e) {
+      outcome.notCarriedOut = !e.isEffective();
+      outcome.partlyDone = wasPartlyDone || call.hasSucceeded();
+      if (atMostOnce && e.isEffective()) {
+        start.stop(e.isOutage() ? outage : refused);
+        throw new RetryException(
+            pace.failed(event, began, e), leftToOperator(e.getMessage(), outcome.partlyDone));
+      }
+      RuntimeException lookup = call.failedLookup();
+      if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
+        // It says nothing about the service or the message.
+        pace.passTurn(event.stored());
+        throw lookup;
+      }
+      Retry retry = pace.failed(event, began, e);
+      start.stop(retry == Retry.COUNTED ? refused : outage);
+      if (e.isFinal()) {
+        throw new RetryException(
+            Retry.NEVER,
+            "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. %s"
+                .formatted(
+                    e.getMessage(),
+                    call.key(),
+                    outcome.partlyDone
+                        ? "An earlier request has succeeded, too. " + FINISH_BY_HAND
+                        : "Ask the service what became of it, then run call-answer or call-never-made"));
+      }
+      throw new RetryException(
+          retry, Pace.retryAfter(e), e.getMessage() + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.twinbox.handler.call;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Limits how many calls can be lost to an outage, if a call whose outcome is unknown becomes a dead
+ * letter.
+ *
+ * <p>Each call spends a credit, and a success earns two. So a backlog starts with five calls, and
+ * speeds up only while they succeed. Without credit, single probes follow at growing pauses.
+ */
+final class LossLimit {
+
+  private static final int MAX_CREDIT = 5;
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  /** The alert TwinboxCallsFailing needs a failure in every five minutes. */
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(4);
+
+  private int credit = MAX_CREDIT;
+  private Duration pause = FIRST_PAUSE;
+  private Instant lastTurn = Instant.MIN;
+
+  Instant nextTurn() {
+    return credit > 0 ? Instant.MIN : lastTurn.plus(pause);
+  }
+
+  void takeTurn(Instant now) {
+    lastTurn = now;
+    if (credit > 0) {
+      credit--;
+    } else {
+      Duration doubled = pause.multipliedBy(2);
+      pause = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+    }
+  }
+
+  /** The turn has made no request, or only requests that certainly had no effect. */
+  void refund() {
+    credit = Math.min(credit + 1, MAX_CREDIT);
+  }
+
+  void succeeded() {
+    credit = Math.min(credit + 2, MAX_CREDIT);
+    pause = FIRST_PAUSE;
+  }
+}

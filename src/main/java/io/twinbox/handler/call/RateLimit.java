@@ -1,0 +1,88 @@
+package io.twinbox.handler.call;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Finds the rate that a service allows. When a quarter of the last 32 calls have got a 429, it is a
+ * little below the number of calls that the service accepted in the second before. It then rises,
+ * slowly at first, until that happens again. Fewer 429s concern single customers or objects.
+ *
+ * <p>Camel's throttle and resilience4j's RateLimiter need to be told the rate.
+ */
+final class RateLimit {
+
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  /** A turn that was missed by this much can still be taken: threads wake up late. */
+  private static final Duration SLACK = Duration.ofMillis(20);
+
+  /** The rate doubles in the first such period, and is 16 times as high after the second. */
+  private static final double RECOVERY_MILLIS = 4_000;
+
+  /** When the calls of the last second began, without those that got a 429. */
+  private final Deque<Instant> accepted = new ArrayDeque<>();
+
+  /** A bit for each of the last 32 responses, which is set for a 429. */
+  private int refusals;
+
+  private double allowed = Double.POSITIVE_INFINITY;
+  private Instant recoversFrom = Instant.EPOCH;
+  private Instant pausedUntil = Instant.EPOCH;
+  private Instant lastTurn = Instant.EPOCH;
+
+  private double perSecond(Instant now) {
+    long since = now.toEpochMilli() - recoversFrom.toEpochMilli();
+    double periods = Math.max(0, since) / RECOVERY_MILLIS;
+    return Math.max(0.8 * allowed, 0.5) * Math.pow(2, periods * periods);
+  }
+
+  private long nanosPerTurn(Instant now) {
+    return allowed == Double.POSITIVE_INFINITY ? 0 : (long) (1e9 / perSecond(now));
+  }
+
+  Instant nextTurn(Instant now) {
+    return latest(lastTurn.plusNanos(nanosPerTurn(now)), pausedUntil);
+  }
+
+  void takeTurn(Instant now) {
+    lastTurn = latest(lastTurn.plusNanos(nanosPerTurn(now)), now.minus(SLACK));
+  }
+
+  void passTurn(Instant now) {
+    lastTurn = lastTurn.minusNanos(nanosPerTurn(now));
+  }
+
+  void began(Instant now) {
+    accepted.add(now);
+    while (accepted.element().isBefore(now.minus(SECOND))) {
+      accepted.remove();
+    }
+  }
+
+  void accepted() {
+    refusals <<= 1;
+  }
+
+  void exceeded(Instant began, Instant now, Duration retryAfter) {
+    accepted.removeLastOccurrence(began);
+    refusals = refusals << 1 | 1;
+    pauseUntil(now.plus(retryAfter));
+    if (Integer.bitCount(refusals) >= Integer.SIZE / 4) {
+      allowed = accepted.size();
+      // The service's window may have some time to run.
+      pauseUntil(now.plusMillis(100));
+      recoversFrom = pausedUntil;
+    }
+  }
+
+  void pauseUntil(Instant end) {
+    pausedUntil = latest(pausedUntil, end);
+  }
+
+  private static Instant latest(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+}

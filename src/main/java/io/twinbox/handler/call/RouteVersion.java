@@ -1,0 +1,78 @@
+package io.twinbox.handler.call;
+
+import com.google.common.hash.Hashing;
+import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.request.IdempotencyKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+
+/**
+ * Identifies the steps of {@code call.camel.yaml}. Any of them may affect the idempotency key,
+ * which can be in any header or in the body.
+ *
+ * @param hash databases keep it, so its calculation must not change
+ * @param oneSuffix whether at most one step sets the header Idempotency-Key
+ * @param files the same for its templates, its further routes and the jars; null if it has none
+ */
+record RouteVersion(String hash, boolean oneSuffix, String files) {
+
+  private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
+
+  /**
+   * @param routes call.camel.yaml, and then the further files
+   */
+  static RouteVersion of(List<RouteSource> routes, List<Path> files) {
+    List<String> steps = routes.stream().map(file -> String.valueOf(steps(file.yaml()))).toList();
+    List<String> others =
+        Stream.concat(steps.stream().skip(1), files.stream().map(RouteVersion::content)).toList();
+    return new RouteVersion(
+        hash(steps.get(0)),
+        steps.get(0).split("(?i)name=" + IdempotencyKeys.HEADER).length <= 2,
+        others.isEmpty() ? null : hash(others.toString()));
+  }
+
+  private static String hash(String text) {
+    return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 16);
+  }
+
+  /** A jar that is built again from the same source has other dates, and the same content. */
+  private static String content(Path file) {
+    try {
+      if (!file.toString().endsWith(".jar")) {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+      }
+      try (ZipFile jar = new ZipFile(file.toFile())) {
+        return jar.stream()
+            .filter(entry -> !entry.getName().matches("META-INF/(MANIFEST\\.MF|maven/.*)"))
+            .map(entry -> entry.getName() + " " + entry.getCrc())
+            .sorted()
+            .toList()
+            .toString();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Object steps(Object node) {
+    if (node instanceof Map<?, ?> mapping) {
+      Map<String, Object> options = new TreeMap<>();
+      // In `parameters`, these names are those of a query.
+      mapping.forEach(
+          (name, value) ->
+              options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));
+      options.keySet().removeAll(DOCUMENTATION);
+      return options;
+    }
+    return node instanceof List<?> list ? list.stream().map(RouteVersion::steps).toList() : node;
+  }
+}

@@ -1,0 +1,88 @@
+package io.twinbox.handler.camel;
+
+import io.twinbox.handler.camel.Piece.Draft;
+import io.twinbox.handler.camel.Piece.Encoded;
+import io.twinbox.handler.camel.Piece.Escaped;
+import io.twinbox.handler.camel.Piece.Own;
+import java.util.List;
+
+/**
+ * What a text is to the service that gets it. One rule holds for all: a template that is put into
+ * another one continues its structure where the format allows that, and is a value anywhere else.
+ */
+public enum Format {
+  JSON,
+  HTML,
+  FORM,
+  PATH,
+  QUERY,
+  URI;
+
+  /**
+   * Where a piece is.
+   *
+   * @param before the outline of the text before it
+   * @param isNested whether it is in a template that continues another one
+   */
+  record Place(String before, String after, boolean isNested) {}
+
+  /** Joins the pieces, and escapes each value for its place. */
+  Escaped write(List<Piece> pieces) {
+    return write(pieces, new Place("", "", false));
+  }
+
+  Escaped write(List<Piece> pieces, Place around) {
+    StringBuilder text = new StringBuilder();
+    StringBuilder outline = new StringBuilder();
+    String after = Piece.outlineOf(pieces) + around.after;
+    for (Piece piece : pieces) {
+      after = after.substring(piece.placeholder().length());
+      Escaped part = write(piece, new Place(around.before + outline, after, around.isNested));
+      text.append(part.text());
+      outline.append(part.outline());
+    }
+    return new Escaped(text.toString(), outline.toString(), this);
+  }
+
+  private Escaped write(Piece piece, Place place) {
+    if (piece instanceof Own || piece instanceof Encoded) {
+      String text = this == JSON ? Json.escapeLineBreaks(piece.text(), place) : piece.text();
+      return new Escaped(text, piece.outline(), this);
+    }
+    if (piece instanceof Draft draft && continues(piece, place)) {
+      return write(draft.pieces(), new Place(place.before, place.after, true));
+    }
+    if (piece instanceof Escaped escaped && escaped.format() == this && continues(piece, place)) {
+      return escaped;
+    }
+    return new Escaped(escape(piece, place), this == HTML ? "_" : piece.placeholder(), this);
+  }
+
+  private boolean continues(Piece template, Place place) {
+    return switch (this) {
+      case JSON -> !Json.isInString(place);
+      case HTML -> Html.continues(template, place);
+      case FORM, PATH, QUERY, URI -> Url.continues(this, template, place);
+    };
+  }
+
+  private String escape(Piece value, Place place) {
+    return switch (this) {
+      case JSON -> Json.escape(value, place);
+      case HTML -> Html.escape(value, place);
+      case FORM, PATH, QUERY, URI -> Url.escape(this, value, place);
+    };
+  }
+
+  /** Escapes a value within a string of JSON or a field of a form, which may be JSON or HTML. */
+  static String inField(String name, Piece value, String before, String after) {
+    if (Texts.KEY_NAME.matcher(name).find()) {
+      return value.text();
+    }
+    String outline = before + value.placeholder() + after;
+    Format format = Json.is(outline) ? JSON : Html.is(outline) ? HTML : null;
+    return format == null
+        ? value.readable()
+        : format.write(value, new Place(before, after, false)).text();
+  }
+}

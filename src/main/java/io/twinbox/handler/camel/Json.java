@@ -1,0 +1,138 @@
+package io.twinbox.handler.camel;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.twinbox.handler.camel.Format.Place;
+import io.twinbox.handler.camel.Piece.Value;
+import java.util.Collection;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** In a string of JSON, a value is text. Anywhere else, it must be one JSON value. */
+public final class Json {
+
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  /** A variable that collects items begins with the earlier ones. */
+  private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
+
+  private static final Pattern STRING = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?");
+  private static final Pattern BETWEEN_STRINGS =
+      Pattern.compile("(?:[\\s\\[\\]{},:_\\d.eE+-]|true|false|null)*+");
+
+  private Json() {}
+
+  public static boolean begins(String outline) {
+    return START.matcher(outline).lookingAt();
+  }
+
+  /** Whether a text is JSON, or a part of it, whatever it is used for. */
+  public static boolean is(String outline) {
+    return begins(outline)
+        && BETWEEN_STRINGS.matcher(STRING.matcher(outline).replaceAll("")).matches();
+  }
+
+  static boolean isInString(Place place) {
+    return strings(place.before()).length % 2 == 0;
+  }
+
+  /** Splits at the quotes, and turns the escapes that tell where a value is into their text. */
+  private static String[] strings(String json) {
+    return json.replace("\\\\", "\1").replace("\\\"", "\2").split("\"", -1);
+  }
+
+  private static String unescape(String string) {
+    return string.replaceAll("\\\\[nrt]", " ").replace('\1', '\\').replace('\2', '"');
+  }
+
+  /** Camel has turned each \n of the template into a line break, which no string may have. */
+  static String escapeLineBreaks(String text, Place place) {
+    if (text.chars().allMatch(c -> c >= ' ')) {
+      return text;
+    }
+    String[] parts = strings(text);
+    for (int i = isInString(place) ? 0 : 1; i < parts.length; i += 2) {
+      parts[i] = parts[i].replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
+    }
+    return String.join("\"", parts).replace("\1", "\\\\").replace("\2", "\\\"");
+  }
+
+  static String escape(Piece piece, Place place) {
+    String[] parts = strings(place.before());
+    int last = parts.length - 1;
+    if (last % 2 == 0) {
+      return oneValue(piece instanceof Value v ? v : new Value(piece.text(), "", "a value"), place);
+    }
+    if (parts[last].endsWith("\\")) {
+      throw new IllegalArgumentException(
+          "A JSON template has a backslash right before a value. Write two, or none");
+    }
+    String name = last > 1 && parts[last - 1].strip().equals(":") ? parts[last - 2] : "";
+    String text =
+        Format.inField(name, piece, unescape(parts[last]), unescape(strings(place.after())[0]));
+    return new String(JsonStringEncoder.getInstance().quoteAsString(text));
+  }
+
+  private static String oneValue(Value value, Place place) {
+    String text = value.text();
+    boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
+    if (value.object() instanceof Map || value.object() instanceof Collection) {
+      // A list of numbers is JSON as Java prints it, and a repeated request keeps those spaces.
+      return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
+    }
+    if (text.isEmpty() && isMember && value.object() == null) {
+      return "null";
+    }
+    boolean isAllowed =
+        text.isEmpty()
+            // A variable that collects items starts empty.
+            ? !isMember
+            : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
+    if (!isAllowed) {
+      throw new IllegalArgumentException(
+          "In a JSON template, %s has no quotes around it, and is not one JSON value. If it is text, put it in quotes"
+              .formatted(value.source()));
+    }
+    return text;
+  }
+
+  private static boolean endsHere(Place place) {
+    return place.after().matches("(?s)\\s*([,}].*)?");
+  }
+
+  /** Such as the cents in {@code 1.${body[cents]}}. */
+  private static boolean isFraction(String text, Place place) {
+    return place.before().endsWith(".") && text.matches("\\d+");
+  }
+
+  /** Whether it is all the items of an array, as {@code join} or an aggregation returns them. */
+  private static boolean areItems(Value value, Place place) {
+    return place.before().stripTrailing().endsWith("[")
+        && place.after().stripLeading().startsWith("]")
+        && (value.text().startsWith("{") || value.source().startsWith("${join("))
+        && parse("[" + value.text() + "]").isArray();
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static String write(Object value) {
+    try {
+      return MAPPER.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("A value cannot be written as JSON", e);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.twinbox.handler.camel;
+
+import com.google.common.collect.ForwardingMap;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+import org.apache.camel.language.simple.CollectionExpressionBuilder;
+import org.apache.camel.support.ExpressionAdapter;
+import org.apache.camel.util.StringQuoteHelper;
+
+/**
+ * Adds {@code minorUnits} and {@code html} to the simple language, and lets {@code map} and {@code
+ * list} nest.
+ *
+ * <p>Camel splits arguments at every comma, also in a nested function, and gives a custom function
+ * only one argument. Its parser looks into its cache first, so this is that cache.
+ */
+final class SimpleFunctions extends ForwardingMap<String, Expression> {
+
+  private static final String NAMES = "(map|list|minorUnits|html)\\(";
+  private static final Pattern USE = Pattern.compile("\\{" + NAMES);
+  private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
+
+  /** The characters that separate arguments. Inside a nested function, {@link #MASKS} hide them. */
+  private static final String SEPARATORS = ",'\"";
+
+  private static final String MASKS = "\1\2\3";
+
+  private final Map<String, Expression> functions = new ConcurrentHashMap<>();
+  private final CamelContext camel;
+
+  SimpleFunctions(CamelContext camel) {
+    this.camel = camel;
+  }
+
+  static boolean areUsedIn(String text) {
+    return USE.matcher(text).find();
+  }
+
+  @Override
+  protected Map<String, Expression> delegate() {
+    return functions;
+  }
+
+  @Override
+  public Expression get(Object text) {
+    Expression function = functions.get(text);
+    if (function != null) {
+      return function;
+    }
+    Matcher call = CALL.matcher(text.toString());
+    if (call.matches()) {
+      function = create(call.group(1), arguments(call.group(2)));
+      function.init(camel);
+      functions.put(call.group(), function);
+    }
+    return function;
+  }
+
+  private Expression create(String name, String[] arguments) {
+    if (name.equals("list")) {
+      return CollectionExpressionBuilder.listExpression(arguments);
+    }
+    if (name.equals("html")) {
+      Expression text = argument(String.join(",", arguments));
+      return new ExpressionAdapter() {
+        @Override
+        public Object evaluate(Exchange exchange) {
+          String html = Objects.toString(text.evaluate(exchange, String.class), "");
+          Texts texts = Texts.of(exchange);
+          return texts == null ? html : texts.html(html);
+        }
+      };
+    }
+    if (name.equals("map")) {
+      if (arguments.length % 2 != 0) {
+        throw new IllegalArgumentException("`map` needs a value for each name");
+      }
+      return Texts.afterwards(
+          CollectionExpressionBuilder.mapExpression(arguments), Texts::readable);
+    }
+    if (arguments.length != 2) {
+      throw new IllegalArgumentException(
+          "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
+    }
+    return new MinorUnits(argument(arguments[0]), argument(arguments[1]));
+  }
+
+  private Expression argument(String text) {
+    Expression argument = camel.resolveLanguage("simple").createExpression(text);
+    argument.init(camel);
+    return argument;
+  }
+
+  private static String[] arguments(String text) {
+    char[] masked = text.toCharArray();
+    int depth = 0;
+    for (int i = 0; i < masked.length; i++) {
+      if (text.startsWith("${", i)) {
+        depth++;
+      } else if (depth > 0 && masked[i] == '}') {
+        depth--;
+      } else if (depth > 0 && SEPARATORS.indexOf(masked[i]) >= 0) {
+        masked[i] = MASKS.charAt(SEPARATORS.indexOf(masked[i]));
+      }
+    }
+    return Arrays.stream(StringQuoteHelper.splitSafeQuote(new String(masked), ',', true, false))
+        .map(argument -> argument.replace('\1', ',').replace('\2', '\'').replace('\3', '"'))
+        .toArray(String[]::new);
+  }
+}

@@ -1,0 +1,164 @@
+package io.twinbox.handler.camel;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.language.LanguageEndpoint;
+import org.apache.camel.model.CatchDefinition;
+import org.apache.camel.model.ChoiceDefinition;
+import org.apache.camel.model.ExpressionNode;
+import org.apache.camel.model.HasExpressionType;
+import org.apache.camel.model.MulticastDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ProcessorDefinitionHelper;
+import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.SetHeadersDefinition;
+import org.apache.camel.model.SetPropertyDefinition;
+import org.apache.camel.model.SetVariableDefinition;
+import org.apache.camel.model.SetVariablesDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.TryDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.util.StringHelper;
+
+/** Reads the steps of a route as they are written. */
+public final class Steps {
+
+  private Steps() {}
+
+  /** Returns where a route starts, as {@code direct:handle}. */
+  public static String entry(RouteDefinition route, CamelContext camel) {
+    return name(route.getInput().getEndpointUri(), camel);
+  }
+
+  public static String name(String uri, CamelContext camel) {
+    try {
+      return name(camel.resolvePropertyPlaceholders(uri));
+    } catch (IllegalArgumentException e) {
+      // A missing setting is reported with its step, if that is used at all.
+      return name(uri);
+    }
+  }
+
+  /** Returns the URI without options, as {@code direct:handle}. */
+  public static String name(String uri) {
+    return StringHelper.before(uri, "?", uri).replace("://", ":");
+  }
+
+  public static List<ProcessorDefinition<?>> of(List<RouteDefinition> routes) {
+    return routes.stream().flatMap(route -> withNested(route.getOutputs()).stream()).toList();
+  }
+
+  public static List<ProcessorDefinition<?>> withNested(List<ProcessorDefinition<?>> steps) {
+    List<ProcessorDefinition<?>> all = new ArrayList<>();
+    ProcessorDefinitionHelper.filterTypeInOutputs(steps, ProcessorDefinition.class)
+        .forEach(all::add);
+    // Camel 4.22 leaves out what is in doCatch and doFinally.
+    for (ProcessorDefinition<?> step : List.copyOf(all)) {
+      if (step instanceof TryDefinition attempt) {
+        attempt.getCatchClauses().forEach(part -> all.addAll(withNested(part.getOutputs())));
+        if (attempt.getFinallyClause() != null) {
+          all.addAll(withNested(attempt.getFinallyClause().getOutputs()));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** Returns the headers that a step sets. */
+  public static List<SetHeaderDefinition> headers(ProcessorDefinition<?> step) {
+    if (step instanceof SetHeadersDefinition several) {
+      return several.getHeaders();
+    }
+    return step instanceof SetHeaderDefinition header ? List.of(header) : List.of();
+  }
+
+  /** Returns the headers, variables and properties that a step sets, as "variable.name". */
+  public static Map<String, ExpressionDefinition> assignments(ProcessorDefinition<?> step) {
+    Map<String, ExpressionDefinition> values = new LinkedHashMap<>();
+    headers(step).forEach(set -> values.put("header." + set.getName(), set.getExpression()));
+    if (step instanceof SetVariablesDefinition several) {
+      several.getVariables().forEach(set -> values.putAll(assignments(set)));
+    } else if (step instanceof SetVariableDefinition set) {
+      values.put("variable." + set.getName(), set.getExpression());
+    } else if (step instanceof SetPropertyDefinition set) {
+      values.put("exchangeProperty." + set.getName(), set.getExpression());
+    }
+    return values;
+  }
+
+  /** Returns the expression with which a step sets the body, or nothing. */
+  public static List<ExpressionDefinition> body(ProcessorDefinition<?> step) {
+    // A `to` has an expression if it is a `language:` step.
+    return step.getShortName().matches("setBody|transform|to") ? expressions(step) : List.of();
+  }
+
+  /** Returns a step's expressions, without those of the steps in it. */
+  public static List<ExpressionDefinition> expressions(ProcessorDefinition<?> step) {
+    List<Object> parts = new ArrayList<>(List.of(step));
+    if (step instanceof SetHeadersDefinition several) {
+      parts.addAll(several.getHeaders());
+    } else if (step instanceof SetVariablesDefinition several) {
+      parts.addAll(several.getVariables());
+    } else if (step instanceof ChoiceDefinition choice) {
+      parts.addAll(choice.getWhenClauses());
+    } else if (step instanceof CatchDefinition clause) {
+      parts.add(clause.getOnWhen());
+    } else if (step instanceof ToDefinition to
+        && to.getEndpoint() instanceof LanguageEndpoint endpoint
+        && endpoint.getExpression() instanceof ExpressionDefinition script) {
+      return List.of(script);
+    }
+    return parts.stream()
+        .map(part -> part instanceof HasExpressionType owner ? owner.getExpressionType() : null)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Returns the step's expression as it is written. */
+  public static String text(ExpressionNode step) {
+    return text(step.getExpression());
+  }
+
+  public static String text(ExpressionDefinition value) {
+    return value == null || value.getExpression() == null ? "" : value.getExpression().strip();
+  }
+
+  /** Returns the expression's text, or null if it depends on the message. */
+  public static String constant(ExpressionDefinition expression) {
+    String text = expression.getExpression();
+    return switch (expression.getLanguage()) {
+      case "constant" -> text;
+      case "simple" -> text.matches("(?s).*\\$(simple)?\\{.*") ? null : text;
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns the steps that run before and after this one at its level, including itself. Camel's
+   * list of siblings also has those in other branches.
+   */
+  public static List<ProcessorDefinition<?>> sequence(ProcessorDefinition<?> step) {
+    if (step.getParent() instanceof ChoiceDefinition choice) {
+      return branches(choice).stream()
+          .filter(steps -> steps.contains(step))
+          .findAny()
+          .orElseThrow();
+    }
+    return step.getParent() instanceof MulticastDefinition
+        ? List.of(step)
+        : step.getParent().getOutputs();
+  }
+
+  /** The last one is {@code otherwise}, which is empty if the choice has none. */
+  public static List<List<ProcessorDefinition<?>>> branches(ChoiceDefinition choice) {
+    List<List<ProcessorDefinition<?>>> branches = new ArrayList<>();
+    choice.getWhenClauses().forEach(when -> branches.add(when.getOutputs()));
+    branches.add(choice.getOtherwise() == null ? List.of() : choice.getOtherwise().getOutputs());
+    return branches;
+  }
+}

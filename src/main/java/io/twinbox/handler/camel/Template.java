@@ -1,0 +1,135 @@
+package io.twinbox.handler.camel;
+
+import com.google.common.base.Suppliers;
+import io.twinbox.handler.camel.Piece.Own;
+import io.twinbox.handler.camel.Piece.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+import org.apache.camel.language.simple.SimpleExpressionParser;
+import org.apache.camel.language.simple.ast.LiteralNode;
+import org.apache.camel.language.simple.ast.SimpleNode;
+import org.apache.camel.support.ExpressionAdapter;
+import org.apache.camel.support.builder.ExpressionBuilder;
+
+/**
+ * A simple expression. In a call, it tells {@link Texts} which pieces of its result are values, so
+ * that they can be escaped for their {@link Format}. Elsewhere, it is Camel's own.
+ */
+public final class Template extends ExpressionAdapter {
+
+  /** What comes from the route or its settings instead of the message. */
+  private static final Pattern SETTING =
+      Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
+
+  /** Matches one call of URLEncoder. */
+  private static final Pattern ENCODER =
+      Pattern.compile(
+          "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
+
+  private record Node(String source, Expression expression, boolean isLiteral, boolean isSetting) {}
+
+  private final Expression outsideCalls;
+  private final Supplier<Parser> parsed;
+
+  Template(CamelContext camel, String text, Expression outsideCalls) {
+    this.outsideCalls = outsideCalls;
+    this.parsed = Suppliers.memoize(() -> new Parser(camel, text));
+  }
+
+  /** Returns the functions that put values into a template, without those inside others. */
+  public static List<String> functions(CamelContext camel, String text) {
+    Parser parser = new Parser(camel, text);
+    return parser.parts.stream()
+        .filter(n -> !n.isLiteral && !n.isSetting)
+        .map(Node::source)
+        .toList();
+  }
+
+  @Override
+  public void init(CamelContext camel) {
+    outsideCalls.init(camel);
+  }
+
+  @Override
+  public Object evaluate(Exchange exchange) {
+    return evaluate(exchange, Object.class);
+  }
+
+  @Override
+  public <T> T evaluate(Exchange exchange, Class<T> type) {
+    Texts texts = Texts.of(exchange);
+    if (texts == null) {
+      return outsideCalls.evaluate(exchange, type);
+    }
+    parsed.get().initBlock.evaluate(exchange, Object.class);
+    List<Node> nodes = parsed.get().parts;
+    Object result =
+        nodes.size() == 1 && !nodes.get(0).isLiteral
+            ? value(nodes.get(0), exchange)
+            : texts.join(nodes.stream().map(node -> piece(node, exchange)).toList());
+    return exchange.getContext().getTypeConverter().convertTo(type, exchange, result);
+  }
+
+  @Override
+  public String toString() {
+    return outsideCalls.toString();
+  }
+
+  private static Object value(Node node, Exchange exchange) {
+    Object value = node.expression.evaluate(exchange, Object.class);
+    if (ENCODER.matcher(node.source).matches()) {
+      return Texts.of(exchange).encoded(value);
+    }
+    // A condition may have chosen one of its constants.
+    boolean isOwn =
+        node.isSetting || (value instanceof String text && node.source.contains("'" + text + "'"));
+    return isOwn ? Texts.of(exchange).own(value) : value;
+  }
+
+  private static Piece piece(Node node, Exchange exchange) {
+    Texts texts = Texts.of(exchange);
+    Object value =
+        node.isLiteral ? node.expression.evaluate(exchange, Object.class) : value(node, exchange);
+    String text = exchange.getContext().getTypeConverter().convertTo(String.class, exchange, value);
+    if (node.isLiteral || node.isSetting) {
+      return new Own(Objects.toString(text, ""));
+    }
+    if (value instanceof List<?> items && items.stream().allMatch(texts::isJson)) {
+      String array = List.copyOf(items).toString();
+      return new Value(array, array, node.source);
+    }
+    return Objects.requireNonNullElseGet(
+        texts.find(value), () -> new Value(Objects.toString(text, ""), value, node.source));
+  }
+
+  private static final class Parser extends SimpleExpressionParser {
+
+    private final List<Node> parts = new ArrayList<>();
+    private final Expression initBlock;
+
+    Parser(CamelContext camel, String text) {
+      super(camel, text, true, new SimpleFunctions(camel));
+      initBlock = parseExpression();
+      initBlock.init(camel);
+    }
+
+    @Override
+    protected Expression doParseExpression() {
+      for (SimpleNode node : nodes) {
+        Expression part = node.createExpression(camelContext, expression);
+        part.init(camelContext);
+        String source = node.toString();
+        parts.add(
+            new Node(
+                source, part, node instanceof LiteralNode, SETTING.matcher(source).lookingAt()));
+      }
+      return ExpressionBuilder.constantExpression("");
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.twinbox.handler.parameters;
+
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Iterator;
+import java.util.Map;
+import org.apache.camel.Exchange;
+import org.apache.camel.component.jdbc.JdbcConstants;
+import org.apache.camel.component.jdbc.JdbcPrepareStatementStrategy;
+
+/**
+ * Puts headers into the statement of a `jdbc` step, as a `sql` step does with the body's fields.
+ */
+public final class JdbcValues implements JdbcPrepareStatementStrategy {
+
+  private final SqlParameterBinder values = new SqlParameterBinder('?');
+
+  @Override
+  public String prepareQuery(String sql, boolean allowNamedParameters) {
+    return values.prepareQuery(sql);
+  }
+
+  @Override
+  public Iterator<?> createPopulateIterator(
+      String sql, String jdbc, int expected, Exchange exchange, Object body) throws SQLException {
+    Map<?, ?> given = exchange.getMessage().getHeader(JdbcConstants.JDBC_PARAMETERS, Map.class);
+    return values.createPopulateIterator(
+        sql, jdbc, expected, exchange, given == null ? exchange.getMessage().getHeaders() : given);
+  }
+
+  @Override
+  public void populateStatement(PreparedStatement statement, Iterator<?> next, int expected)
+      throws SQLException {
+    values.populateStatement(statement, next, expected);
+  }
+}

@@ -1,0 +1,217 @@
+package io.twinbox.handler.parameters;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Lists;
+import com.google.common.collect.MapMaker;
+import io.twinbox.handler.parameters.SqlParameters.Placeholder;
+import java.io.InputStream;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.apache.camel.Exchange;
+import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
+import org.postgresql.PGConnection;
+import org.w3c.dom.NodeList;
+
+/** Puts values of the message into the statements of one endpoint. */
+public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy {
+
+  /** How long types are used without asking whether a migration has changed them. */
+  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final Map<String, Parsed> statements =
+      CacheBuilder.newBuilder().maximumSize(100).<String, Parsed>build().asMap();
+
+  private final char mark;
+  private final LongSupplier nanoTime;
+
+  /**
+   * @param mark see {@link SqlParameters#mark}
+   */
+  public SqlParameterBinder(char mark) {
+    this(mark, System::nanoTime);
+  }
+
+  SqlParameterBinder(char mark, LongSupplier nanoTime) {
+    this.mark = mark;
+    this.nanoTime = nanoTime;
+  }
+
+  /** What is the same for every message. */
+  private static final class Parsed {
+    final SqlParameters parameters;
+    final String jdbc;
+    final boolean hasLists;
+    final List<ValueSource> sources = new ArrayList<>();
+    final List<Boolean> inList = new ArrayList<>();
+    final Map<PGConnection, ParameterTypes> preparedWith = new MapMaker().weakKeys().makeMap();
+    volatile Known known;
+
+    Parsed(SqlParameters parameters) {
+      this.parameters = parameters;
+      jdbc = parameters.jdbc(parameter -> 1);
+      hasLists = parameters.all().stream().anyMatch(Placeholder::list);
+      if (parameters.haveNames()) {
+        for (Placeholder parameter : parameters.all()) {
+          sources.add(new ValueSource(parameter.name()));
+          inList.add(parameters.isInList(parameter));
+        }
+      }
+    }
+
+    ParameterTypes currentTypes(Connection database, long now) throws SQLException {
+      ParameterTypes types = known == null ? null : known.types;
+      // An error may be gone after the next migration.
+      if (types == null || types.error() != null || !types.isCurrent(database)) {
+        types = new ParameterTypes(parameters, database);
+      }
+      known = new Known(types, now, new AtomicBoolean());
+      return types;
+    }
+  }
+
+  private record Known(ParameterTypes types, long checkedAt, AtomicBoolean renewing) {
+
+    /** One thread is sent to check early. Otherwise all would stop to check at the same time. */
+    boolean isFresh(long now) {
+      long age = now - checkedAt;
+      return types.error() == null
+          && age < CACHE_TTL_NANOS
+          && (age < CACHE_TTL_NANOS * 3 / 4 || renewing.getAndSet(true));
+    }
+  }
+
+  /** Camel passes it from {@link #createPopulateIterator} to {@link #populateStatement}. */
+  private record Arguments(String sql, List<Object> values) {}
+
+  private Parsed parse(String sql) {
+    Parsed known = statements.get(sql);
+    return known != null
+        ? known
+        : statements.computeIfAbsent(sql, key -> new Parsed(SqlParameters.of(sql, mark)));
+  }
+
+  String prepareQuery(String sql) {
+    return parse(sql).jdbc;
+  }
+
+  @Override
+  public String prepareQuery(String sql, boolean allowNamedParameters, Exchange exchange) {
+    ValueSource.rememberBody(exchange);
+    Parsed statement = parse(sql);
+    if (!statement.hasLists) {
+      return statement.jdbc;
+    }
+    Object body = exchange.getMessage().getBody();
+    List<Placeholder> all = statement.parameters.all();
+    return statement.parameters.jdbc(
+        parameter ->
+            parameter.list()
+                    && value(statement, all.indexOf(parameter), exchange, body)
+                        instanceof List<?> elements
+                ? elements.size()
+                : 1);
+  }
+
+  @Override
+  public Iterator<?> createPopulateIterator(
+      String sql, String jdbc, int expected, Exchange exchange, Object body) throws SQLException {
+    return List.of(new Arguments(sql, values(sql, jdbc, exchange, body))).iterator();
+  }
+
+  /** Returns the values of a statement's parameters. */
+  public List<Object> values(String sql, String jdbc, Exchange exchange, Object body)
+      throws SQLException {
+    Parsed statement = parse(sql);
+    int count = statement.parameters.all().size();
+    List<Object> values = new ArrayList<>(count);
+    for (int i = 0; i < statement.sources.size(); i++) {
+      values.add(value(statement, i, exchange, body));
+    }
+    if (values.size() < count) {
+      Iterator<?> next = super.createPopulateIterator(jdbc, jdbc, count, exchange, body);
+      while (next != null && next.hasNext()) {
+        Object value = next.next();
+        values.add(
+            read(value instanceof Map.Entry<?, ?> field ? field.getValue() : value, exchange));
+      }
+      if (values.size() != count) {
+        throw new SQLException(
+            "Number of parameters mismatch. Expected: %d, was: %d".formatted(count, values.size()));
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public void populateStatement(PreparedStatement prepared, Iterator<?> next, int expected)
+      throws SQLException {
+    Arguments arguments = (Arguments) next.next();
+    bind(prepared, arguments.sql(), arguments.values());
+  }
+
+  public void bind(PreparedStatement prepared, String sql, List<Object> values)
+      throws SQLException {
+    if (values.isEmpty()) {
+      return;
+    }
+    Connection database = prepared.getConnection();
+    Parsed statement = parse(sql);
+    Known known = statement.known;
+    long now = nanoTime.getAsLong();
+    boolean isFresh = known != null && known.isFresh(now);
+    ParameterTypes types = isFresh ? known.types : statement.currentTypes(database, now);
+    if (!new TypedValues(statement.parameters, types, values, database).bindTo(prepared)
+        && isFresh) {
+      types = statement.currentTypes(database, now);
+      new TypedValues(statement.parameters, types, values, database).bindTo(prepared);
+    }
+    ParameterTypes before = statement.preparedWith.put(database.unwrap(PGConnection.class), types);
+    if (before != null && before != types && types.error() == null) {
+      // A prepared statement keeps the types that PostgreSQL inferred when it was prepared.
+      try (Statement forget = database.createStatement()) {
+        forget.execute("DEALLOCATE ALL");
+      }
+    }
+  }
+
+  private static Object value(Parsed statement, int i, Exchange exchange, Object body) {
+    Placeholder parameter = statement.parameters.all().get(i);
+    Object value = statement.sources.get(i).value(exchange, body);
+    if (parameter.list() && value != null) {
+      List<?> elements = Lists.newArrayList(createInParameterIterator(value));
+      if (elements.isEmpty()) {
+        throw new IllegalArgumentException(
+            "The list %1$s is empty, and PostgreSQL does not accept IN (). Write = ANY (:#%1$s)"
+                .formatted(parameter.name()));
+      }
+      return elements;
+    }
+    if (value instanceof Collection && statement.inList.get(i)) {
+      // As JSON, it would be equal to nothing.
+      throw new IllegalArgumentException(
+          "%1$s is a list. Write IN (:#in:%1$s)".formatted(parameter.name()));
+    }
+    return read(value, exchange);
+  }
+
+  /** `marshal` returns a stream, and `xpath` returns nodes. */
+  private static Object read(Object value, Exchange exchange) {
+    Class<?> type =
+        value instanceof InputStream
+            ? byte[].class
+            : value instanceof NodeList ? String.class : null;
+    return type == null
+        ? value
+        : exchange.getContext().getTypeConverter().convertTo(type, exchange, value);
+  }
+}

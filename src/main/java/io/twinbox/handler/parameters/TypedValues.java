@@ -1,0 +1,380 @@
+package io.twinbox.handler.parameters;
+
+import static java.util.Collections.singleton;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import io.twinbox.handler.camel.StrictDecoding;
+import io.twinbox.handler.parameters.Operand.Use;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.postgresql.util.PGobject;
+import org.springframework.jdbc.core.SqlTypeValue;
+import org.springframework.jdbc.core.StatementCreatorUtils;
+
+/**
+ * Converts the values of one message to the types that a statement needs, and rejects those that do
+ * not fit. Where the statement names no type, a number is an exact decimal, also if it is written
+ * as a string, and any other value stays what it is.
+ *
+ * @param values one for each parameter; a list for {@code :#in:name}
+ */
+record TypedValues(
+    SqlParameters statement, ParameterTypes types, List<Object> values, Connection database) {
+
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+
+  private static final Map<String, Integer> INTEGER_BITS =
+      Map.of("int2", 15, "int4", 31, "int8", 63);
+
+  /** Longer strings are left to PostgreSQL, because parsing them takes quadratic time. */
+  private static final int MAX_DIGITS = 1000;
+
+  private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+
+  /** Dates that are unambiguous although they do not begin with the year. */
+  private static final Pattern NAMED_MONTH =
+      Pattern.compile(
+          "(?i)[+-]?infinity|.{0,20}(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec).{0,30}\\d{4}.*");
+
+  /**
+   * PostgreSQL reads it as a literal: of the given type, or of the one it infers if that is null.
+   */
+  private record Literal(String text, String type) {}
+
+  /**
+   * Returns false if a value may have been changed on the way, which only its column can justify.
+   */
+  boolean bindTo(PreparedStatement prepared) throws SQLException {
+    BitSet compared = comparedNumbers();
+    boolean unchanged = true;
+    int index = 0;
+    for (int i = 0; i < values.size(); i++) {
+      for (Object value : statement.all().get(i).list() ? elements(i) : singleton(values.get(i))) {
+        Object converted =
+            compared.get(i) && !(value instanceof Collection)
+                ? new Literal(Objects.toString(value, null), "numeric")
+                : convert(i, value);
+        set(prepared, ++index, converted);
+        if (value instanceof Collection<?> list && types.type(i).startsWith("_")) {
+          String type = types.type(i).substring(1);
+          for (Object element : list) {
+            unchanged &=
+                element == null
+                    || isUnchanged(i, element, new Literal(element(i, type, element), type));
+          }
+        } else if (converted instanceof Literal literal) {
+          unchanged &= isUnchanged(i, value, literal);
+        }
+      }
+    }
+    return unchanged;
+  }
+
+  /** Whether a column that has become text, or more precise, would still get the whole value. */
+  private boolean isUnchanged(int i, Object value, Literal literal) {
+    String text = literal.text();
+    return text == null
+        || switch (Objects.toString(literal.type(), "")) {
+          case "int2", "int4", "int8" -> text.equals(value.toString()) && !types.mayBeDivided(i);
+          case "numeric", "float4", "float8" -> isNumber(value);
+          case "date" -> ISO_DATE.matcher(text).matches();
+          case "uuid" -> text.matches("[0-9a-f-]{36}");
+          case "bool" -> text.equals("true") || text.equals("false");
+          default -> true;
+        };
+  }
+
+  private Collection<?> elements(int i) {
+    return values.get(i) instanceof Collection<?> list ? list : singleton(values.get(i));
+  }
+
+  /** Finds numbers that meet only each other, so that PostgreSQL would take them for text. */
+  private BitSet comparedNumbers() throws SQLException {
+    BitSet numbers = new BitSet();
+    for (int i = 0; i < values.size(); i++) {
+      if (types.type(i).equals("text") && hasOnlyNumbers(i)) {
+        List<Integer> partners = types.linkedParameters(database, i);
+        if (!partners.isEmpty() && partners.stream().allMatch(this::hasOnlyNumbers)) {
+          numbers.set(i);
+          partners.forEach(numbers::set);
+        }
+      }
+    }
+    return numbers;
+  }
+
+  private boolean hasOnlyNumbers(int i) {
+    for (Object value : elements(i)) {
+      if (value != null && !isNumber(value)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static void set(PreparedStatement prepared, int index, Object value) throws SQLException {
+    if (!(value instanceof Literal literal)) {
+      StatementCreatorUtils.setParameterValue(prepared, index, SqlTypeValue.TYPE_UNKNOWN, value);
+    } else if (literal.text() == null) {
+      prepared.setNull(index, Types.OTHER, literal.type());
+    } else if (literal.type() == null) {
+      prepared.setObject(index, literal.text(), Types.OTHER);
+    } else {
+      PGobject typed = new PGobject();
+      typed.setType(literal.type());
+      typed.setValue(literal.text());
+      prepared.setObject(index, typed);
+    }
+  }
+
+  private Object convert(int i, Object value) throws SQLException {
+    String type = types.type(i);
+    if (value == null) {
+      return new Literal(null, types.declared(i));
+    }
+    if (value instanceof byte[] bytes) {
+      return takesBytes(i, type)
+          ? bytes
+          : convert(i, StrictDecoding.decode(bytes, StandardCharsets.UTF_8, name(i)));
+    }
+    if (value instanceof Map || value instanceof Collection) {
+      return structure(i, type, value);
+    }
+    if (type.equals(ParameterTypes.ANY)
+        || !(value instanceof String || value instanceof Number || value instanceof Boolean)) {
+      // Other objects come from a bean or an earlier statement, and have a type of their own.
+      return value;
+    }
+    return value instanceof Boolean ? convertOther(i, type, value) : scalar(i, type, value);
+  }
+
+  private Object scalar(int i, String type, Object value) throws SQLException {
+    String text = value.toString();
+    return switch (type) {
+      case "int2", "int4", "int8" -> number(i, type, text);
+      case "numeric" ->
+          types.hasGuessedNumeric() ? number(i, "int8", text) : new Literal(text, type);
+      // PostgreSQL also infers these for functions such as round, which are exact for decimals.
+      case "float4", "float8" -> new Literal(text, isNumber(value) ? "numeric" : type);
+      case "date", "time", "timetz", "timestamp", "timestamptz" -> time(i, type, text);
+      case "uuid", "bool" ->
+          value instanceof String ? new Literal(text, type) : convertOther(i, type, value);
+      // As a literal, a backslash would begin an escape.
+      case "bytea" -> value;
+      default -> convertOther(i, type, value);
+    };
+  }
+
+  /**
+   * A value stays what it is where the statement accepts that too: in {@code tags || :#tag} a
+   * string is an element and no array, and in {@code list -> :#n} a number is an index and no key.
+   */
+  private Object convertOther(int i, String type, Object value) throws SQLException {
+    if (type.startsWith("_") && INTEGER_BITS.containsKey(type.substring(1)) && isNumber(value)) {
+      return number(i, type.substring(1), value.toString());
+    }
+    if (value instanceof String string) {
+      // A citext that is compared with a varchar would be compared as text.
+      boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
+      return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
+          ? value
+          : new Literal(string, types.declared(i));
+    }
+    String own = value instanceof Boolean ? "bool" : value instanceof Integer ? "int4" : "numeric";
+    boolean joined = type.equals("text") && types.use(i) == Use.JOINED;
+    if (type.equals(own) || !joined && types.accepts(database, i, own)) {
+      return value;
+    }
+    if (type.equals("interval")) {
+      throw rejected(i, "has no unit", "Write %s * interval '1 second'");
+    }
+    return new Literal(
+        value instanceof BigDecimal d ? plain(d) : value.toString(), types.declared(i));
+  }
+
+  /**
+   * PostgreSQL infers an integer from as little as the 0 in {@code :#total > 0}. So a decimal is
+   * used wherever an integer would change the result, unless the result is an integer itself.
+   */
+  private Object number(int i, String integer, String text) throws SQLException {
+    BigDecimal number = parse(text);
+    if (number == null) {
+      // PostgreSQL says what is wrong with it, or reads it as NaN.
+      return new Literal(text, types.type(i).startsWith("_") ? integer : types.type(i));
+    }
+    String whole = asInteger(number, "int8");
+    boolean scaled = types.use(i) == Use.SCALED;
+    boolean decimal;
+    if (whole == null) {
+      // 19.99 * 100 is a whole number of cents.
+      decimal = scaled || !types.isStoredAsInteger(database, i);
+    } else if (types.mayBeDivided(i)) {
+      decimal = !types.isStoredAsInteger(database, i);
+    } else {
+      // A product could overflow, and 2.00 keeps its zeros. An index needs the others as integers.
+      decimal = scaled || number.scale() > 0;
+    }
+    if (decimal && types.accepts(database, i, "numeric")) {
+      return new Literal(number.toString(), "numeric");
+    }
+    if (whole == null) {
+      throw rejected(
+          i,
+          "does not fit the integer that the statement needs",
+          "To round it, write CAST(round(CAST(%s AS numeric)) AS int)");
+    }
+    return new Literal(whole, asInteger(number, integer) == null ? "int8" : integer);
+  }
+
+  /** Returns null if the number has a fraction or is too large for the type. */
+  private static String asInteger(BigDecimal number, String type) {
+    BigDecimal digits = number.stripTrailingZeros();
+    return digits.scale() <= 0
+            && digits.scale() > -20
+            && digits.toBigInteger().bitLength() <= INTEGER_BITS.get(type)
+        ? digits.toPlainString()
+        : null;
+  }
+
+  /** A string with a time zone too many or too few is left to a CAST, if there is one. */
+  private Object time(int i, String type, String text) throws SQLException {
+    if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
+      throw rejected(
+          i,
+          "is not a date such as 2026-04-03, so day and month could be swapped",
+          "Name its format, as in to_date(%s, 'DD.MM.YYYY')");
+    }
+    if (type.equals("date") || hasZone(text) == type.endsWith("tz") || text.endsWith("infinity")) {
+      return new Literal(text, type);
+    }
+    if (types.accepts(database, i, "varchar")) {
+      return text;
+    }
+    throw type.endsWith("tz")
+        ? rejected(i, "has no time zone", "Write CAST(%s AS timestamp) AT TIME ZONE 'UTC'")
+        : rejected(
+            i,
+            "has a time zone, which would be dropped",
+            "Write CAST(%s AS timestamptz) AT TIME ZONE 'UTC'");
+  }
+
+  private static boolean hasUnambiguousDate(String text) {
+    int digits = skipDigits(text, 0);
+    return digits == 4 || digits == 8 || NAMED_MONTH.matcher(text).matches();
+  }
+
+  /** Whether anything but AM or PM follows the time of day. */
+  private static boolean hasZone(String text) {
+    int i = text.indexOf(':') >= 0 ? text.indexOf(':') : text.indexOf('T') + 1;
+    while (i > 0 && i < text.length()) {
+      if ("0123456789:. AaPpMm".indexOf(text.charAt(i++)) < 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** An object or a list is JSON, unless the statement needs an array. */
+  private Object structure(int i, String type, Object value) throws SQLException {
+    if (value instanceof Collection<?> list && type.startsWith("_")) {
+      List<Object> elements = new ArrayList<>();
+      for (Object element : list) {
+        elements.add(element == null ? null : element(i, type.substring(1), element));
+      }
+      String array = database.createArrayOf("text", elements.toArray()).toString();
+      return new Literal(array, null);
+    }
+    if (type.equals("hstore")) {
+      return value;
+    }
+    return new Literal(json(value), type.equals(ParameterTypes.ANY) ? "jsonb" : types.declared(i));
+  }
+
+  private String element(int i, String type, Object value) throws SQLException {
+    if (value instanceof Map || value instanceof Collection) {
+      return json(value);
+    }
+    if (value instanceof String text && (type.equals("date") || type.startsWith("time"))) {
+      // An array has no other way to name a zone, so only the date is checked.
+      time(i, type.startsWith("timestamp") ? "date" : type, text);
+    }
+    BigDecimal number = INTEGER_BITS.containsKey(type) ? parse(value.toString()) : null;
+    String whole = number == null ? null : asInteger(number, type);
+    return whole != null ? whole : value.toString();
+  }
+
+  /** Bytes are text, unless the statement has a use for them as bytes, as {@code md5} has. */
+  private boolean takesBytes(int i, String type) throws SQLException {
+    return type.equals("bytea")
+        || type.equals(ParameterTypes.ANY)
+        || type.equals("text")
+            && types.accepts(database, i, "bytea")
+            && !types.accepts(database, i, ParameterTypes.PROBE_TYPE);
+  }
+
+  /** A string counts as a number only in plain decimal notation: 007 and 1e5 are ids. */
+  private static boolean isNumber(Object value) {
+    if (!(value instanceof String text)) {
+      return value instanceof Number;
+    }
+    int start = text.startsWith("-") ? 1 : 0;
+    int point = skipDigits(text, start);
+    int end = text.startsWith(".", point) ? skipDigits(text, point + 1) : point;
+    return point > start
+        && (point == start + 1 || text.charAt(start) != '0')
+        && end != point + 1
+        && end == text.length()
+        && end <= MAX_DIGITS;
+  }
+
+  private static int skipDigits(String text, int start) {
+    int i = start;
+    while (i < text.length() && text.charAt(i) >= '0' && text.charAt(i) <= '9') {
+      i++;
+    }
+    return i;
+  }
+
+  private static BigDecimal parse(String text) {
+    try {
+      return text.length() > MAX_DIGITS ? null : new BigDecimal(text.strip());
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  private static String plain(BigDecimal number) {
+    return Math.abs(number.scale()) > MAX_DIGITS ? number.toString() : number.toPlainString();
+  }
+
+  private static String json(Object value) {
+    try {
+      return JSON.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  private String name(int i) {
+    return "The value of " + statement.written(i);
+  }
+
+  private IllegalArgumentException rejected(int i, String problem, String remedy) {
+    return new IllegalArgumentException(
+        "%s %s. %s".formatted(name(i), problem, remedy.replace("%s", statement.written(i))));
+  }
+}

@@ -1,0 +1,127 @@
+package io.twinbox.handler.parameters;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+import org.apache.camel.component.google.pubsub.GooglePubsubConstants;
+import org.apache.camel.component.sql.SqlHelper;
+
+/** Finds the value of a named parameter in a message. */
+final class ValueSource {
+
+  /** Exchange property with the maps that were the body of earlier statements. */
+  private static final String EARLIER_BODIES = "twinboxEarlierBodies";
+
+  private static final Pattern PATH =
+      Pattern.compile(
+          "\\$(?:simple)?\\{(body|(?:header|variable|exchangeProperty)\\.\\w+)((?:\\[[\\w-]+])+)}");
+
+  private final String name;
+
+  /** For <code>${body[a][b]}</code>, the source of the body and the keys a and b. */
+  private final ValueSource root;
+
+  private final List<String> keys;
+  private volatile Expression expression;
+
+  ValueSource(String name) {
+    this.name = name;
+    Matcher path = PATH.matcher(name);
+    root = path.matches() ? new ValueSource("${" + path.group(1) + "}") : null;
+    keys = root == null ? List.of() : List.of(path.group(2).substring(1).split("]\\[?"));
+  }
+
+  /** Called before each statement, whose result may replace the body. */
+  static void rememberBody(Exchange exchange) {
+    if (exchange.getMessage().getBody() instanceof Map<?, ?> body) {
+      List<?> earlier = earlierBodies(exchange);
+      if (earlier.isEmpty() || earlier.get(earlier.size() - 1) != body) {
+        // A copy, because the parts of a split share the list.
+        List<Object> bodies = new ArrayList<>(earlier);
+        bodies.add(body);
+        exchange.setProperty(EARLIER_BODIES, bodies);
+      }
+    }
+  }
+
+  private static List<?> earlierBodies(Exchange exchange) {
+    return exchange.getProperty(EARLIER_BODIES) instanceof List<?> bodies ? bodies : List.of();
+  }
+
+  /**
+   * @param body the message's, or an element of it in a batch
+   */
+  Object value(Exchange exchange, Object body) {
+    if (!name.startsWith("$")) {
+      return body instanceof Map<?, ?> fields && fields.containsKey(name)
+          ? fields.get(name)
+          : headerOrVariable(exchange, body);
+    }
+    if (root == null) {
+      return evaluate(exchange, body);
+    }
+    // Camel fails if a field on the way is null, and is slow.
+    Object value = root.value(exchange, body);
+    for (int i = 0; i < keys.size() && value != null; i++) {
+      if (value instanceof Map<?, ?> fields) {
+        value = fields.get(keys.get(i));
+      } else if (value instanceof List<?> list && isIndex(keys.get(i), list)) {
+        value = list.get(Integer.parseInt(keys.get(i)));
+      } else {
+        return evaluate(exchange, body);
+      }
+    }
+    return value;
+  }
+
+  private static boolean isIndex(String key, List<?> list) {
+    return key.length() < 10
+        && key.chars().allMatch(Character::isDigit)
+        && Integer.parseInt(key) < list.size();
+  }
+
+  private Object evaluate(Exchange exchange, Object body) {
+    if (name.equals("${body}") && body != null) {
+      return body;
+    }
+    if (body != exchange.getMessage().getBody()) {
+      return SqlHelper.lookupParameter(name, exchange, body);
+    }
+    if (expression == null) {
+      expression = exchange.getContext().resolveLanguage("simple").createExpression(name);
+    }
+    return expression.evaluate(exchange, Object.class);
+  }
+
+  /** A header or a variable. An attribute must not stand in for a field that the payload has. */
+  private Object headerOrVariable(Exchange exchange, Object body) {
+    if (!SqlHelper.hasParameter(name, exchange, body)) {
+      throw new IllegalArgumentException(
+          "Cannot find key [%s] in the message's body or headers%s"
+              .formatted(
+                  name,
+                  body instanceof List
+                      ? ". The body is the result of an earlier statement. To keep the payload, add `noop: true` there"
+                      : ""));
+    }
+    Object value = SqlHelper.lookupParameter(name, exchange, body);
+    for (Object earlier : earlierBodies(exchange)) {
+      if (earlier instanceof Map<?, ?> fields
+          && fields.containsKey(name)
+          && value instanceof String text
+          && !text.equals(String.valueOf(fields.get(name)))
+          && exchange.getMessage().getHeader(GooglePubsubConstants.ATTRIBUTES)
+              instanceof Map<?, ?> attributes
+          && attributes.containsValue(text)) {
+        throw new IllegalArgumentException(
+            "`%1$s` is both a field and an attribute, and the body no longer has the field. To keep the payload, add `noop: true` to earlier statements. For the attribute, write :#${header.%1$s}"
+                .formatted(name));
+      }
+    }
+    return value;
+  }
+}

@@ -1,0 +1,105 @@
+package io.twinbox.handler.request;
+
+import io.twinbox.handler.camel.Format;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.Template;
+import io.twinbox.handler.camel.Texts;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+
+/** What a call's steps put into headers, variables and properties, named as "variable.name". */
+public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+
+  private static final Pattern REFERENCE =
+      Pattern.compile("\\b(?:body|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
+
+  private static final Map<String, Format> URL_HEADERS =
+      Map.of(
+          "header.camelhttppath", Format.PATH,
+          "header.camelhttpuri", Format.URI,
+          "header.camelhttpquery", Format.QUERY,
+          "header.camelhttprawquery", Format.QUERY);
+
+  /** Returns the format of a header that is a part of the URL, and otherwise null. */
+  public static Format urlFormat(String name) {
+    return URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
+  }
+
+  private Stream<Map.Entry<String, ExpressionDefinition>> all() {
+    return steps.stream().flatMap(step -> Steps.assignments(step).entrySet().stream());
+  }
+
+  public List<String> contentTypes() {
+    return all()
+        .filter(set -> set.getKey().equalsIgnoreCase("header.Content-Type"))
+        .map(set -> text(set.getValue()).toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** Returns the headers that are idempotency keys, and everything that goes into them. */
+  public Set<String> usedInKeys() {
+    Set<String> names = new HashSet<>();
+    for (int size = -1; size < names.size(); ) {
+      size = names.size();
+      all()
+          .filter(
+              set -> names.contains(set.getKey()) || Texts.KEY_NAME.matcher(set.getKey()).find())
+          .forEach(
+              set -> {
+                names.add(set.getKey());
+                names.addAll(readBy(set.getValue()));
+              });
+    }
+    return names;
+  }
+
+  /** Returns the names that pass the test, and those that are made of them. */
+  public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
+    Set<String> names = new HashSet<>();
+    for (int size = -1; size < names.size(); ) {
+      size = names.size();
+      all()
+          .filter(
+              set ->
+                  test.test(set.getKey(), set.getValue())
+                      || readBy(set.getValue()).stream().anyMatch(names::contains))
+          .forEach(set -> names.add(set.getKey()));
+    }
+    return names;
+  }
+
+  public static List<String> readBy(ExpressionDefinition value) {
+    String text = Steps.text(value);
+    return readBy(text.isEmpty() ? "" : value.getLanguage() + "." + text);
+  }
+
+  /** The body is among them too, under a name that no step sets. */
+  public static List<String> readBy(String expression) {
+    return REFERENCE.matcher(expression).results().map(n -> n.group(1) + "." + n.group(2)).toList();
+  }
+
+  /** Returns the functions that put values into a template. */
+  public List<String> functions(ExpressionDefinition value) {
+    return value != null && "simple".equals(value.getLanguage())
+        ? Template.functions(camel, text(value))
+        : List.of();
+  }
+
+  /** Returns an expression's own text, with "_" for each value. */
+  public String outline(ExpressionDefinition value) {
+    return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
+  }
+
+  private String text(ExpressionDefinition value) {
+    return camel.resolvePropertyPlaceholders(Steps.text(value)).strip();
+  }
+}

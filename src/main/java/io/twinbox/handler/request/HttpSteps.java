@@ -1,0 +1,172 @@
+package io.twinbox.handler.request;
+
+import io.twinbox.handler.camel.Steps;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.camel.AsyncCallback;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.NamedNode;
+import org.apache.camel.Processor;
+import org.apache.camel.component.http.HttpComponent;
+import org.apache.camel.model.EnrichDefinition;
+import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.SetHeadersDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.spi.InterceptStrategy;
+import org.apache.camel.spi.annotations.Component;
+import org.apache.camel.support.EndpointHelper;
+import org.apache.camel.support.processor.DelegateAsyncProcessor;
+import org.apache.hc.client5.http.impl.ChainElement;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
+
+/** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
+public final class HttpSteps {
+
+  private static final Pattern NAMES_CONFLICT =
+      Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
+  private static final Pattern OWN_CLIENT =
+      Pattern.compile("(?i)[?&](http-?Client|client-?Builder)=");
+
+  private HttpSteps() {}
+
+  public static void addTo(CamelContext camel) {
+    camel.getRegistry().bind("http-component", http());
+    camel.getRegistry().bind("https-component", http());
+    camel.getCamelContextExtension().addInterceptStrategy(callRequests());
+  }
+
+  /** Has a call's routes escape their values. */
+  public static void prepare(CamelContext camel, List<RouteDefinition> routes) {
+    new RequestValues(camel, Steps.of(routes)).escape();
+  }
+
+  /** By default a request could hang for minutes, and be retried without being counted. */
+  private static HttpComponent http() {
+    HttpComponent http = new WatchedClient();
+    http.setConnectTimeout(5_000);
+    http.setResponseTimeout(20_000);
+    http.setSoTimeout(20_000);
+    http.setAutomaticRetriesDisabled(true);
+    http.setRedirectHandlingDisabled(true);
+    http.setCookieManagementDisabled(true);
+    // The number of calls is limited already. A request that holds a connection needs another one
+    // for its OAuth2 token, and would wait forever in a full pool.
+    http.setConnectionsPerRoute(Integer.MAX_VALUE);
+    http.setMaxTotalConnections(Integer.MAX_VALUE);
+    return http;
+  }
+
+  /**
+   * Lets a {@link RequestSequence} observe its HTTP steps, and the steps that set their headers and
+   * bodies.
+   */
+  private static InterceptStrategy callRequests() {
+    return (camel, step, target, next) -> {
+      Watcher watcher = watcher(camel, step);
+      return watcher == null ? target : new WatchedStep(target, watcher);
+    };
+  }
+
+  private static Watcher watcher(CamelContext camel, NamedNode step) {
+    return switch (step.getShortName()) {
+      case "to" -> request(camel, ((ToDefinition) step).getUri());
+      case "enrich" -> enrich(camel, (EnrichDefinition) step);
+      case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
+      case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
+      case "setBody", "transform", "script", "bean" ->
+          exchange -> () -> RequestSequence.of(exchange).setBody(exchange);
+      case "unmarshal", "convertBodyTo" ->
+          exchange -> {
+            Object original = exchange.getMessage().getBody();
+            return () -> WithheldValues.of(exchange).parsed(exchange, original);
+          };
+      default -> null;
+    };
+  }
+
+  private static Watcher request(CamelContext camel, String endpoint) {
+    String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
+    boolean expectsConflict = NAMES_CONFLICT.matcher(uri).find();
+    boolean ownClient = OWN_CLIENT.matcher(uri).find();
+    return uri.startsWith("http")
+        ? exchange ->
+            RequestSequence.of(exchange).request(exchange, expectsConflict, ownClient)::end
+        : null;
+  }
+
+  /** What an aggregation strategy makes of the response is the route's own body. */
+  private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
+    Watcher request = request(camel, step.getExpression().getExpression());
+    if (request == null || step.getAggregationStrategy() == null) {
+      return request;
+    }
+    return exchange -> {
+      Runnable end = request.before(exchange);
+      return () -> {
+        end.run();
+        WithheldValues.of(exchange).keepBody(exchange);
+      };
+    };
+  }
+
+  private static Watcher headers(List<SetHeaderDefinition> headers) {
+    List<String> names = headers.stream().map(SetHeaderDefinition::getName).toList();
+    return exchange -> () -> WithheldValues.of(exchange).keepHeaders(exchange, names);
+  }
+
+  /** A configurer would not reach the client that fetches OAuth2 tokens. */
+  @Component("http,https")
+  private static final class WatchedClient extends HttpComponent {
+
+    @Override
+    protected HttpClientBuilder createHttpClientBuilder(
+        String uri, Map<String, Object> parameters, Map<String, Object> options) {
+      return super.createHttpClientBuilder(uri, parameters, options)
+          .addExecInterceptorFirst(ObservedRequest.NAME, ObservedRequest::execute)
+          .addExecInterceptorBefore(
+              ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
+          .addExecInterceptorAfter(
+              ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
+    }
+  }
+
+  private interface Watcher {
+
+    /** Runs before a step of a call, and returns what to run after it. */
+    Runnable before(Exchange exchange) throws Exception;
+  }
+
+  private static final class WatchedStep extends DelegateAsyncProcessor {
+
+    private final Watcher watcher;
+
+    WatchedStep(Processor step, Watcher watcher) {
+      super(step);
+      this.watcher = watcher;
+    }
+
+    @Override
+    public boolean process(Exchange exchange, AsyncCallback callback) {
+      if (RequestSequence.of(exchange) == null) {
+        return super.process(exchange, callback);
+      }
+      Runnable after;
+      try {
+        after = watcher.before(exchange);
+      } catch (Exception e) {
+        exchange.setException(e);
+        callback.done(true);
+        return true;
+      }
+      return super.process(
+          exchange,
+          synchronously -> {
+            after.run();
+            callback.done(synchronously);
+          });
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.twinbox.handler.request;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.google.common.hash.Hashing;
+import io.twinbox.errors.SqlState;
+import io.twinbox.handler.parameters.SqlParameterBinder;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.apache.camel.Exchange;
+import org.apache.camel.Processor;
+import org.apache.camel.component.sql.SqlEndpoint;
+import org.apache.camel.component.sql.SqlOutputType;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.support.ExchangeHelper;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.util.LinkedCaseInsensitiveMap;
+
+/**
+ * A {@code sql} step of {@code call.camel.yaml}. It reads its rows as JSON, so that they can be
+ * stored, and a repeated call gets the same values in the same types.
+ */
+public final class LookupStep implements Processor {
+
+  /** The exchange property with the call's {@link Tables}. */
+  static final String TABLES = "callTables";
+
+  /** The consumer's tables, as one call sees them. */
+  interface Tables {
+
+    /**
+     * Returns the rows for this call, which may be those of an earlier attempt.
+     *
+     * @param statement the same in each attempt
+     * @param values a hash of the statement's parameters
+     */
+    String read(String statement, String values, ConnectionCallback<String> query) throws Exception;
+  }
+
+  private static final ObjectMapper JSON =
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+          .registerModule(
+              new SimpleModule()
+                  .addSerializer(TemporalAccessor.class, ToStringSerializer.instance)
+                  .addSerializer(TemporalAmount.class, ToStringSerializer.instance));
+
+  private static final TypeReference<List<Map<String, Object>>> ROWS = new TypeReference<>() {};
+
+  private final SqlParameterBinder binder = new SqlParameterBinder('#');
+  private final ToDefinition step;
+  private final String sql;
+  private final boolean selectsOne;
+
+  public LookupStep(ToDefinition step, SqlEndpoint endpoint) {
+    this.step = step;
+    this.sql =
+        "SELECT row_to_json(lookup.*) FROM (\n%s\n) AS lookup".formatted(endpoint.getQuery());
+    this.selectsOne = endpoint.getOutputType() == SqlOutputType.SelectOne;
+  }
+
+  @Override
+  public void process(Exchange exchange) throws Exception {
+    String jdbc = binder.prepareQuery(sql, true, exchange);
+    List<Object> values = binder.values(sql, jdbc, exchange, exchange.getMessage().getBody());
+    String hash = Hashing.sha256().hashBytes(JSON.writeValueAsBytes(values)).toString();
+    String json =
+        exchange
+            .getProperty(TABLES, Tables.class)
+            .read(step.getUri(), hash, database -> query(database, jdbc, values));
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (Map<String, Object> columns : JSON.readValue(json, ROWS)) {
+      // PostgreSQL names the column of `AS refundCents` in lower case.
+      Map<String, Object> row = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+      row.putAll(columns);
+      rows.add(row);
+    }
+    Object result = selectsOne ? only(rows) : rows;
+    exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
+    if (step.getVariableReceive() == null) {
+      exchange.getMessage().setBody(result);
+    } else {
+      ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
+    }
+  }
+
+  private String query(Connection database, String jdbc, List<Object> values) throws SQLException {
+    try (Statement mode = database.createStatement();
+        PreparedStatement select = database.prepareStatement(jdbc)) {
+      mode.execute("SET TRANSACTION READ ONLY");
+      binder.bind(select, sql, values);
+      StringJoiner json = new StringJoiner(",", "[", "]");
+      try (ResultSet rows = select.executeQuery()) {
+        while (rows.next()) {
+          json.add(rows.getString(1));
+        }
+      }
+      return json.toString();
+    } catch (SQLException e) {
+      if (SqlState.isReadOnly(e)) {
+        // Without its cause, which would count as a failover and be retried forever.
+        throw new IllegalStateException(
+            e.getMessage().lines().findFirst().orElse("")
+                + ". A call only reads. Write in handle.camel.yaml");
+      }
+      throw e;
+    }
+  }
+
+  /** As in Camel: the row, or its value if it has one column. */
+  private static Object only(List<Map<String, Object>> rows) {
+    if (rows.size() > 1) {
+      throw new IllegalStateException(
+          "The statement has found %d rows, and SelectOne takes at most one"
+              .formatted(rows.size()));
+    }
+    if (rows.isEmpty()) {
+      return null;
+    }
+    Map<String, Object> row = rows.get(0);
+    return row.size() == 1 ? row.values().iterator().next() : row;
+  }
+}

@@ -1,0 +1,141 @@
+package io.twinbox.handler.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.camel.http.base.HttpOperationFailedException;
+import org.apache.hc.client5.http.classic.ExecChain;
+import org.apache.hc.client5.http.classic.ExecChainHandler;
+import org.apache.hc.core5.concurrent.Cancellable;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.util.Timeout;
+
+/**
+ * A request and its response as the HTTP client sees them. The route's message cannot tell: a step
+ * may accept any status, or put the response elsewhere.
+ */
+public final class ObservedRequest {
+
+  public static final String NAME = "transfer";
+
+  /** The request of this thread's step. Camel gives the HTTP client no exchange. */
+  static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
+
+  private final Consumer<ClassicHttpRequest> beforeSending;
+  private String method;
+  private boolean hasBody;
+  private boolean connecting;
+  private boolean awaitsToken;
+  private HttpOperationFailedException errorResponse;
+
+  ObservedRequest(Consumer<ClassicHttpRequest> beforeSending) {
+    this.beforeSending = beforeSending;
+  }
+
+  /** Whether the service may have got a request that changes something. */
+  boolean mayChangeSomething() {
+    return !connecting && !awaitsToken && !isLookup();
+  }
+
+  boolean isLookup() {
+    return "GET".equals(method) || "HEAD".equals(method);
+  }
+
+  boolean hasBody() {
+    return hasBody;
+  }
+
+  /** Returns the response if its status is 400 or more, even if the step accepts that. */
+  HttpOperationFailedException errorResponse() {
+    return errorResponse;
+  }
+
+  /**
+   * Notes that the client begins to connect, or has done so, including TLS and a proxy's tunnel.
+   */
+  static ExecChainHandler connecting(boolean begins) {
+    return (request, scope, chain) -> {
+      CURRENT.get().connecting = begins;
+      return chain.proceed(request, scope);
+    };
+  }
+
+  /** An interceptor of the HTTP client. */
+  static ClassicHttpResponse execute(
+      ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+      throws IOException, HttpException {
+    ObservedRequest observed = CURRENT.get();
+    // Camel fetches an OAuth2 token from within the request, just before it is sent.
+    boolean forToken = observed.method != null;
+    observed.awaitsToken = forToken;
+    if (!forToken) {
+      observed.method = request.getMethod();
+      observed.hasBody = request.getEntity() != null;
+      observed.beforeSending.accept(request);
+    }
+    // The client's own timeout begins again with each byte.
+    Timeout timeout = scope.clientContext.getRequestConfigOrDefault().getResponseTimeout();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    if (Timeout.isPositive(timeout)) {
+      var unused =
+          done.orTimeout(timeout.toMilliseconds(), TimeUnit.MILLISECONDS)
+              .exceptionally(late -> ((Cancellable) scope.originalRequest).cancel());
+    }
+    try {
+      ClassicHttpResponse response = chain.proceed(request, scope);
+      byte[] body = buffer(response);
+      if (forToken) {
+        observed.awaitsToken = response.getCode() != 200;
+      } else if (response.getCode() >= 400) {
+        observed.errorResponse = asFailure(response, body);
+      }
+      return response;
+    } catch (IOException | IllegalStateException e) {
+      if (done.isCompletedExceptionally()) {
+        throw new SocketTimeoutException(
+            "The request timed out after %d ms".formatted(timeout.toMilliseconds()));
+      }
+      throw e;
+    } finally {
+      done.complete(true);
+    }
+  }
+
+  private static byte[] buffer(ClassicHttpResponse response) throws IOException {
+    HttpEntity entity = response.getEntity();
+    if (entity == null) {
+      return new byte[0];
+    }
+    byte[] body = EntityUtils.toByteArray(entity);
+    response.setEntity(
+        new BasicHttpEntity(
+            new ByteArrayInputStream(body),
+            body.length,
+            ContentType.parseLenient(entity.getContentType()),
+            entity.getContentEncoding()));
+    return body;
+  }
+
+  private static HttpOperationFailedException asFailure(ClassicHttpResponse response, byte[] body) {
+    Map<String, String> headers = new HashMap<>();
+    for (Header header : response.getHeaders()) {
+      headers.put(header.getName(), header.getValue());
+    }
+    return new HttpOperationFailedException(
+        "", response.getCode(), "", null, headers, new String(body, UTF_8));
+  }
+}

@@ -1,0 +1,52 @@
+package io.twinbox.handler.request;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.config.ConditionalOnRouteSet;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.camel.Exchange;
+import org.apache.camel.Message;
+import org.apache.camel.ProducerTemplate;
+import org.apache.camel.support.DefaultExchange;
+import org.springframework.stereotype.Component;
+
+/** Runs the consumer's {@code call.camel.yaml}. */
+@Component
+@ConditionalOnRouteSet("consume")
+public class RequestRunner {
+
+  public static final String ENTRY = "direct:call";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final ProducerTemplate routes;
+
+  public RequestRunner(ProducerTemplate routes) {
+    this.routes = routes;
+  }
+
+  /**
+   * Returns the response, or null if the route has made no request and set no body.
+   *
+   * @param fill copies the message into that of the route
+   */
+  public String run(Consumer<Message> fill, RequestSequence call) {
+    Exchange exchange = new DefaultExchange(routes.getCamelContext());
+    fill.accept(exchange.getMessage());
+    call.begin(exchange);
+    routes.send(ENTRY, exchange);
+    call.end(exchange);
+    return call.hasResponse() ? text(exchange.getMessage()) : null;
+  }
+
+  /** Returns the route's final body as text that PostgreSQL can store. */
+  private static String text(Message answer) {
+    Object body = answer.getBody();
+    String text =
+        body instanceof Map || body instanceof Collection
+            ? JSON.valueToTree(body).toString()
+            : answer.getBody(String.class);
+    return text == null ? "" : text.replace('\0', ' ');
+  }
+}

@@ -1,0 +1,310 @@
+package io.twinbox.handler.request;
+
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.twinbox.errors.Causes;
+import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.request.WithheldValues.Withheld;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.camel.Exchange;
+import org.apache.camel.ExchangePropertyKey;
+import org.apache.camel.Message;
+import org.apache.camel.StreamCache;
+import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
+import org.apache.camel.component.http.HttpMethods;
+import org.apache.camel.http.base.HttpOperationFailedException;
+import org.apache.camel.util.CaseInsensitiveMap;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.springframework.jdbc.core.ConnectionCallback;
+
+/** One run of {@code call.camel.yaml}. Tracks whether its HTTP requests may have taken effect. */
+public final class RequestSequence {
+
+  private static final String PROPERTY = "call";
+
+  private static final String SAME_KEY =
+      "This request has the same URL and key as an earlier one, which was carried out. The service"
+          + " would skip it, so it was not sent. Give each request its own Idempotency-Key, in a"
+          + " `split` as ${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}";
+
+  private static final String OWN_CLIENT =
+      "With repeat-call=0s, a request cannot have its own httpClient or clientBuilder, because that"
+          + " client might repeat it";
+
+  private final String key;
+  private final boolean maybeBusy;
+  private final boolean atMostOnce;
+
+  /** The requests that may have been carried out. */
+  private final Set<List<String>> identities = new HashSet<>();
+
+  private final Lookups.Database database;
+  private final Lookups lookups;
+  private Object payload;
+  private boolean effective;
+  private boolean hasSucceeded;
+  private boolean isSuccessRecorded;
+  private boolean hasRequested;
+  private boolean hasSent;
+  private boolean hasSetBody;
+
+  /** A failure that ends the call, even if the route catches it. */
+  private Exception fatal;
+
+  private boolean outage;
+  private RuntimeException failedLookup;
+
+  /**
+   * @param maybeBusy whether the service may still be processing an earlier request with this key
+   * @param atMostOnce whether the service would carry out a repeated request again
+   */
+  public RequestSequence(
+      String key, boolean maybeBusy, boolean atMostOnce, Lookups.Database database) {
+    this.atMostOnce = atMostOnce;
+    this.database = database;
+    this.lookups = new Lookups(database);
+    this.key = key;
+    this.maybeBusy = maybeBusy;
+  }
+
+  /** Returns the call that the exchange is part of, or null. */
+  public static RequestSequence of(Exchange exchange) {
+    return exchange.getProperty(PROPERTY, RequestSequence.class);
+  }
+
+  void begin(Exchange exchange) {
+    payload = exchange.getMessage().getBody();
+    // Otherwise a string body would be sent in Latin-1.
+    exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
+    exchange.setProperty(PROPERTY, this);
+    exchange.setProperty(LookupStep.TABLES, (LookupStep.Tables) this::read);
+    Texts.turnOn(exchange);
+    WithheldValues.begin(exchange, key);
+  }
+
+  private String read(String statement, String values, ConnectionCallback<String> query)
+      throws Exception {
+    if (fatal != null) {
+      throw fatal;
+    }
+    try {
+      return lookups.read(statement, values, query);
+    } catch (RuntimeException e) {
+      throw lookupFailed(e);
+    }
+  }
+
+  /** Without its rows, this attempt would make different requests from the next one. */
+  private RuntimeException lookupFailed(RuntimeException failure) {
+    fatal = failure;
+    failedLookup = failure;
+    return failure;
+  }
+
+  /** Returns why a statement has failed, or null. */
+  public RuntimeException failedLookup() {
+    return failedLookup;
+  }
+
+  /**
+   * Makes the message a request, which the caller then sends.
+   *
+   * @param expectsConflict whether the step names 409 as a result
+   * @param ownClient whether the step replaces the HTTP client
+   */
+  Request request(Exchange exchange, boolean expectsConflict, boolean ownClient) throws Exception {
+    if (fatal == null && atMostOnce && ownClient) {
+      fatal = new IllegalStateException(OWN_CLIENT);
+    }
+    if (fatal != null) {
+      // For example, a second provider must not charge while the first one may have.
+      throw fatal;
+    }
+    if (hasSucceeded && !isSuccessRecorded) {
+      database.partlyDone();
+      isSuccessRecorded = true;
+    }
+    hasRequested = true;
+    return new Request(exchange, expectsConflict);
+  }
+
+  /** Notes that a step has set the body. */
+  void setBody(Exchange exchange) {
+    hasSetBody = true;
+    WithheldValues.of(exchange).keepBody(exchange);
+  }
+
+  public String key() {
+    return key;
+  }
+
+  public boolean hasRequested() {
+    return hasRequested;
+  }
+
+  /** Whether the service may have got a request other than a GET or a HEAD. */
+  public boolean hasSent() {
+    return hasSent;
+  }
+
+  /** Lets the next attempt read again the rows that no request depends on. */
+  public void releaseRows() {
+    lookups.release();
+  }
+
+  /** Whether the service has carried out a request that may change something. */
+  public boolean hasSucceeded() {
+    return hasSucceeded;
+  }
+
+  /** If not, the body is still the event's payload. */
+  boolean hasResponse() {
+    return hasRequested || hasSetBody;
+  }
+
+  /** Throws the failure if there is no response. */
+  void end(Exchange exchange) {
+    Exception failure = fatal == null ? exchange.getException() : fatal;
+    try {
+      if (failure == null) {
+        lookups.keep();
+      } else {
+        lookups.release();
+      }
+    } catch (RuntimeException e) {
+      failure = lookupFailed(e);
+    }
+    if (failure != null) {
+      String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
+      throw new CallException(
+          outage
+              // The route is being reloaded.
+              || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
+          effective,
+          (step == null ? "" : step + ": ") + HttpFailure.describe(failure),
+          HttpFailure.status(failure),
+          HttpFailure.retryAfter(failure),
+          HttpFailure.isFinal(failure));
+    }
+  }
+
+  /** One run of an HTTP step. */
+  final class Request {
+
+    private final Exchange exchange;
+    private final boolean expectsConflict;
+    private final Map<String, Object> removed;
+    private final Map<String, Object> headers;
+    private final Object body;
+    private final Object encoded;
+    private final ObservedRequest observed = new ObservedRequest(this::beforeSending);
+    private List<String> identity;
+
+    private Request(Exchange exchange, boolean expectsConflict) {
+      this.exchange = exchange;
+      this.expectsConflict = expectsConflict;
+      Message message = exchange.getMessage();
+      if (message.getHeader(Exchange.HTTP_RESPONSE_CODE) != null) {
+        // An earlier response has set its own.
+        exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
+      }
+      removed = WithheldValues.of(exchange).remove(message);
+      // The route may have removed all headers. A request without a key could charge twice.
+      message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
+      body = message.getBody();
+      encoded = BodyEncoder.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
+      message.setBody(encoded);
+      // With a query in the URI, Camel would send a GET without the body, and nobody would be
+      // charged. That is right only if the route has set the query, to look something up.
+      if (message.getHeader(Exchange.HTTP_QUERY) == null && !isEmpty(body)) {
+        // For a string, Camel would search all its converters each time.
+        message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
+      }
+      headers = new CaseInsensitiveMap(message.getHeaders());
+      ObservedRequest.CURRENT.set(observed);
+    }
+
+    private static boolean isEmpty(Object body) {
+      return body == null || body instanceof StreamCache stream && stream.length() == 0;
+    }
+
+    private void beforeSending(ClassicHttpRequest request) {
+      if (request.getMethod().equals("POST") || request.getMethod().equals("PATCH")) {
+        identity = IdempotencyKeys.identity(request, key);
+        if (identities.contains(identity)) {
+          IllegalStateException sameKey = new IllegalStateException(SAME_KEY);
+          fatal = sameKey;
+          throw sameKey;
+        }
+      }
+      if (observed.isLookup()) {
+        lookups.afterGet();
+      } else {
+        keepRows();
+      }
+      IdempotencyKeys.encode(request, key);
+      if (atMostOnce) {
+        // If the service closes a pooled connection, the next request's outcome is unknown.
+        request.setHeader(HttpHeaders.CONNECTION, "close");
+      }
+      // Does nothing unless traces are on.
+      W3CTraceContextPropagator.getInstance()
+          .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+    }
+
+    private void keepRows() {
+      try {
+        lookups.keep();
+      } catch (RuntimeException e) {
+        throw lookupFailed(e);
+      }
+    }
+
+    /** Notes what became of the request, and prepares the message for the next steps. */
+    void end() {
+      ObservedRequest.CURRENT.remove();
+      Exception thrown = exchange.getException();
+      HttpOperationFailedException response = observed.errorResponse();
+      Exception failure = thrown == null ? response : thrown;
+      if (failure != null && HttpFailure.isOutage(failure, maybeBusy, expectsConflict)) {
+        outage = true;
+        fatal = failure;
+        exchange.setException(failure);
+      }
+      Exception rejected = exchange.getException();
+      hasSent |= observed.mayChangeSomething();
+      if (observed.mayChangeSomething()
+          && failedLookup == null
+          && (rejected == null || !HttpFailure.isWithoutEffect(rejected))) {
+        effective = true;
+        hasSucceeded |= failure == null;
+        lookups.confirm();
+        identities.add(identity);
+        if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {
+          // For example, a route must not catch a redirect, and try a second service.
+          fatal = rejected;
+        }
+      }
+      Message message = exchange.getMessage();
+      Withheld responseBody = null;
+      if (message.getBody() == encoded) {
+        // The request has failed, or its response is in a variable.
+        message.setBody(body);
+      } else {
+        responseBody = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
+      }
+      boolean usedBody = observed.hasBody() && responseBody != null;
+      // The route derives each key from the event's, so that suffixes do not pile up.
+      Object nextKey =
+          observed.isLookup()
+              ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
+              : key;
+      WithheldValues.collect(exchange, nextKey, headers, removed, usedBody, responseBody);
+    }
+  }
+}

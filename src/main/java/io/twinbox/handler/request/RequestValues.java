@@ -1,0 +1,130 @@
+package io.twinbox.handler.request;
+
+import io.twinbox.handler.camel.Format;
+import io.twinbox.handler.camel.Json;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.Texts;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Expression;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.MethodCallExpression;
+import org.apache.camel.model.language.SimpleExpression;
+import org.apache.camel.support.builder.ExpressionBuilder;
+
+/** Has the steps that set a request's URL or body escape the values in it. */
+final class RequestValues {
+
+  private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
+  private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*}|\\[.*]|\".*\"");
+
+  private final CamelContext camel;
+  private final List<ProcessorDefinition<?>> steps;
+  private final Assignments assignments;
+  private final boolean sendsForms;
+  private final boolean sendsText;
+
+  RequestValues(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+    this.camel = camel;
+    this.steps = steps;
+    this.assignments = new Assignments(camel, steps);
+    List<String> types = assignments.contentTypes();
+    sendsForms = types.stream().anyMatch(type -> type.contains("x-www-form-urlencoded"));
+    sendsText = types.stream().anyMatch(type -> !type.matches(".*(json|x-www-form-urlencoded).*"));
+  }
+
+  void escape() {
+    Set<String> ofKeys = assignments.usedInKeys();
+    for (ProcessorDefinition<?> step : steps) {
+      Steps.assignments(step).forEach((name, value) -> prepare(name, value, ofKeys.contains(name)));
+      Steps.body(step).forEach(this::prepareBody);
+    }
+  }
+
+  private void prepare(String name, ExpressionDefinition value, boolean isOfKey) {
+    Format format = Assignments.urlFormat(name);
+    if (value instanceof MethodCallExpression bean) {
+      if ("java.net.URLEncoder".equals(bean.getBeanTypeName())) {
+        wrap(value, encoder -> Texts.afterwards(encoder, Texts::encoded));
+      }
+    } else if (isConstant(value)) {
+      wrap(value, constant -> Texts.afterwards(constant, Texts::own));
+    } else if (format != null && !Steps.text(value).isEmpty()) {
+      prepareUrl(value, format);
+    } else if (isOfKey && !Steps.text(value).isEmpty()) {
+      wrap(value, Texts::forKey);
+    }
+  }
+
+  private void prepareUrl(ExpressionDefinition value, Format format) {
+    boolean isOneValue = isOneValue(value);
+    keepPieces(value);
+    wrap(
+        value,
+        url ->
+            Texts.afterwards(
+                ExpressionBuilder.convertToExpression(url, String.class),
+                (texts, text) ->
+                    texts.escape(isOneValue ? texts.alone(text) : text, any -> format)));
+  }
+
+  private void prepareBody(ExpressionDefinition value) {
+    if (Steps.text(value).isEmpty()) {
+      return;
+    }
+    String outline = assignments.outline(value);
+    boolean hasFormat = formatOfBody(outline) != null;
+    if (hasFormat && !Json.is(outline)) {
+      keepPieces(value);
+    }
+    BiFunction<Texts, Object, Object> asTemplate =
+        isConstant(value) ? Texts::own : isOneValue(value) ? Texts::alone : (texts, body) -> body;
+    wrap(
+        value,
+        body -> {
+          Expression escaped =
+              Texts.afterwards(
+                  body,
+                  (texts, text) -> texts.escape(asTemplate.apply(texts, text), this::formatOfBody));
+          return hasFormat ? Texts.evenInHandler(escaped) : escaped;
+        });
+  }
+
+  private static boolean isConstant(ExpressionDefinition value) {
+    return !Steps.text(value).isEmpty() && Steps.constant(value) != null;
+  }
+
+  private boolean isOneValue(ExpressionDefinition value) {
+    return value.getLanguage().matches("header|variable") || assignments.outline(value).equals("_");
+  }
+
+  /** The Content-Type may be set after the body, and the route may send several. */
+  private Format formatOfBody(String outline) {
+    if (sendsForms && FORM.matcher(outline).lookingAt()) {
+      return Format.FORM;
+    }
+    return Json.begins(outline) || (!sendsText && MAY_BE_JSON.matcher(outline).matches())
+        ? Format.JSON
+        : null;
+  }
+
+  /** These options would return another string, whose values are unknown. */
+  private static void keepPieces(ExpressionDefinition value) {
+    if (value instanceof SimpleExpression simple) {
+      simple.setTrimResult(null);
+      simple.setPretty(null);
+    }
+  }
+
+  /** Hawtio still shows the expression as it is written. */
+  private void wrap(ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
+    Expression wrapped = wrapper.apply(value.createExpression(camel));
+    wrapped.init(camel);
+    value.setExpressionType(new SimpleExpression(wrapped));
+  }
+}

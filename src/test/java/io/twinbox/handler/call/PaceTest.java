@@ -1,0 +1,217 @@
+package io.twinbox.handler.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.request.CallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How fast a process calls a service, on a clock that the test moves. */
+class PaceTest {
+
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  private Pace pace = new Pace(() -> now);
+
+  private Retry fails(String key, Instant failedAt, int status, int retryAfter) {
+    now = now.plusNanos(1_000);
+    return pace.failed(
+        new Event(key, null, failedAt != null, failedAt),
+        pace.began(),
+        new CallException(
+            status != 402 && status != 403,
+            false,
+            "",
+            status,
+            Duration.ofSeconds(retryAfter),
+            false));
+  }
+
+  private void outcomeIsUnknown(boolean outage) {
+    pace.failed(
+        new Event("key " + now, null, false, null),
+        pace.began(),
+        new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false));
+  }
+
+  private void succeeds() {
+    pace.began();
+    pace.succeeded();
+  }
+
+  /** Offers a backlog for this long, and returns how many messages began. */
+  private int turns(int seconds, Runnable call) {
+    int turns = 0;
+    for (int millis = 0; millis < 1_000 * seconds; millis++) {
+      now = now.plusMillis(1);
+      if (pace.takeTurn(false)) {
+        turns++;
+        call.run();
+      }
+    }
+    return turns;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 401, 403, 500, 503})
+  void ifAllMessagesFailAlikeFewTryAndNoneIsBlamed(int status) {
+    assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
+    assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
+
+    pace.succeeded();
+
+    assertThat(turns(1, () -> {})).isEqualTo(1_000);
+  }
+
+  @Test
+  void messagesThatFailWhileOthersSucceedBackOffOnTheirOwn() {
+    Instant failedAt = now;
+    now = now.plusSeconds(1);
+    pace.succeeded();
+
+    assertThat(IntStream.range(0, 100).mapToObj(i -> fails("stuck " + i, failedAt, 500, 0)))
+        .containsOnly(Retry.BACKOFF);
+    assertThat(fails("busy", failedAt, 503, 60)).isEqualTo(Retry.BACKOFF);
+    assertThat(fails("forbidden", failedAt, 403, 0)).isEqualTo(Retry.COUNTED);
+    assertThat(turns(1, () -> {})).isEqualTo(1_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anHourOfUnknownOutcomesCosts26CallsThatAreMadeAtMostOnce(boolean outage) {
+    pace = new Pace(() -> now, true);
+    int calls = 0;
+    for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
+      // The route replay looks for stored messages, and finds none.
+      if (pace.takeTurn(true)) {
+        pace.passTurn(true);
+      }
+      for (; calls < 1_000 && pace.takeTurn(false); calls++) {
+        outcomeIsUnknown(outage);
+      }
+    }
+    assertThat(calls).isEqualTo(26);
+
+    now = now.plusSeconds(240);
+    assertThat(turns(1, this::succeeds)).isEqualTo(1_000);
+  }
+
+  @Test
+  void callsThatAreMadeAtMostOnceSlowDownWhileTheyHangOrMostFail() {
+    pace = new Pace(() -> now, true);
+    assertThat(turns(20, () -> {})).isEqualTo(9);
+
+    Random random = new Random(1);
+    Runnable call =
+        () -> {
+          if (random.nextInt(10) == 0) {
+            succeeds();
+          } else {
+            outcomeIsUnknown(true);
+          }
+        };
+    assertThat(turns(600, call)).isLessThan(100);
+  }
+
+  @Test
+  void failuresWithoutEffectDoNotMakeProbesBackOff() {
+    pace = new Pace(() -> now, true);
+
+    assertThat(turns(1, () -> fails("declined " + now, null, 402, 0))).isEqualTo(1_000);
+    assertThat(turns(25, () -> fails("key " + now, null, 0, 0))).isBetween(25, 31);
+  }
+
+  @Test
+  void oneMessageSaysNothingAboutTheService() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(fails("stuck", now, 500, 0)).isEqualTo(Retry.SHORT_BACKOFF);
+      assertThat(pace.isUnavailable()).isFalse();
+    }
+  }
+
+  @Test
+  void refusalsCountAgainstTheirMessagesHoweverManyThereAre() {
+    assertThat(IntStream.range(0, 100).mapToObj(i -> fails("declined " + i, null, 402, 0)))
+        .containsOnly(Retry.COUNTED);
+    assertThat(pace.isUnavailable()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {429, 503})
+  void nobodyCallsUntilRetryAfterHasPassed(int status) {
+    fails("first", null, status, 60);
+
+    assertThat(turns(59, () -> {})).isZero();
+    assertThat(turns(3, () -> {})).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 25, 400})
+  void theRateSettlesJustBelowTheLimitAndRisesWhenItIsLifted(int limit) {
+    Map<Long, Integer> requests = new HashMap<>();
+    int[] accepted = {0};
+    int all =
+        turns(
+            60,
+            () -> {
+              if (requests.merge(now.getEpochSecond(), 1, Integer::sum) > limit) {
+                fails("key " + now, null, 429, 0);
+              } else {
+                succeeds();
+                accepted[0]++;
+              }
+            });
+
+    assertThat(accepted[0]).isGreaterThan(60 * limit * 2 / 3);
+    assertThat(all - accepted[0]).as("429s").isLessThan(200);
+    turns(15, () -> {});
+    assertThat(turns(1, () -> {})).isEqualTo(1_000);
+  }
+
+  @Test
+  void messagesThatAlwaysGet429StopSlowingDownOthersOnceOneSucceeds() {
+    Instant quiet = now;
+    IntStream.range(0, 60).forEach(i -> fails("limited " + i % 6, quiet, 429, 0));
+    assertThat(turns(2, this::succeeds)).isBetween(1, 2);
+
+    assertThat(IntStream.range(0, 60).mapToObj(i -> fails("limited " + i % 6, quiet, 429, 60)))
+        .containsOnly(Retry.BACKOFF);
+    assertThat(turns(10, this::succeeds)).isGreaterThan(100);
+  }
+
+  @Test
+  void aBacklogOfStoredMessagesFindsTheLimitToo() {
+    Instant outage = now;
+    now = now.plusSeconds(1);
+    IntStream.range(0, 25).forEach(i -> succeeds());
+    IntStream.range(0, 25).forEach(i -> fails("stored " + i, outage, 429, 0));
+
+    assertThat(turns(1, this::succeeds)).isBetween(15, 25);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"503, 2", "503, 20", "429, 2", "429, 5"})
+  void aFewFailuresDoNotKeepTheRateLowLongAfterALimit(int status, int percent) {
+    IntStream.range(0, 10).forEach(i -> fails("limited " + i, null, 429, 0));
+    Random random = new Random(1);
+    Runnable call =
+        () -> {
+          if (random.nextInt(100) < percent) {
+            fails("key " + now, null, status, 0);
+          } else {
+            succeeds();
+          }
+        };
+    turns(20, call);
+
+    assertThat(turns(10, call)).isGreaterThan(6_000);
+  }
+}

@@ -1,0 +1,154 @@
+package io.twinbox.handler.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.ByteString;
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.TopicFile;
+import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.TopicCamel;
+import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.local.provider.LocalProvider.Request;
+import io.twinbox.pubsub.Messages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.apache.camel.CamelContext;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.mock.env.MockEnvironment;
+
+/** Runs a {@code call.camel.yaml} against the local provider, without a database. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class CallRouteFixture {
+
+  static final String CHARGE = "- to: PROVIDER/charges";
+
+  private static final String RECIPES = TopicFile.read(Path.of("docs/write-a-request.md"));
+
+  final LocalProvider provider = new LocalProvider(0);
+  private final DataSource unused = new PGSimpleDataSource();
+  CamelContext camel;
+  private RequestRunner route;
+  Path topicDir;
+  String payload;
+  boolean atMostOnce;
+
+  @BeforeAll
+  void startCamel(@TempDir Path folder) throws IOException {
+    topicDir = folder;
+    Files.writeString(
+        folder.resolve("handle.camel.yaml"),
+        "- from: {uri: 'direct:handle', steps: [removeHeader: unused]}");
+    camel =
+        TopicCamel.create(
+            new MockEnvironment()
+                .withProperty("provider.url", provider.url())
+                .withProperty("provider.key", "sk_test")
+                .withProperty("provider.password", "s+cret")
+                .withProperty("provider.path", "v2/shop"),
+            unused);
+    camel.setSourceLocationEnabled(true);
+    camel.start();
+    route = new RequestRunner(camel.createProducerTemplate());
+  }
+
+  @BeforeEach
+  void reset() {
+    provider.reset();
+    payload = "{\"total\": \"119.00\", \"name\": \"Müller 株\"}";
+  }
+
+  @AfterAll
+  void stop() {
+    camel.stop();
+    provider.close();
+  }
+
+  /** Returns the text, which docs/write-a-request.md must show. */
+  static String recipe(String text) {
+    assertThat(RECIPES).contains("`" + text + "`");
+    return text;
+  }
+
+  /** Returns a recipe as a step. */
+  static String step(String text) {
+    return "- " + recipe(text) + "\n";
+  }
+
+  /** Returns the steps that docs/write-a-request.md shows under a heading. */
+  static String stepsUnder(String heading) {
+    return RECIPES.split("## " + heading + "\n")[1].split("```(yaml\n)?")[1];
+  }
+
+  /** Returns the warnings. */
+  List<Finding> load(String steps) {
+    return loadFile(
+        "- from:\n    uri: direct:call\n    steps:\n"
+            + steps.replace("PROVIDER", provider.url()).indent(6));
+  }
+
+  List<Finding> loadFile(String text) {
+    try {
+      Files.writeString(topicDir.resolve("call.camel.yaml"), text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
+    List<Finding> warnings = new ArrayList<>(folder.guard(unused, null));
+    warnings.addAll(FolderCheck.warningsOfCall(folder));
+    folder.start();
+    return warnings;
+  }
+
+  String run(String key, Map<String, String> attributes, boolean maybeBusy) {
+    PubsubMessage message =
+        PubsubMessage.newBuilder()
+            .setData(ByteString.copyFromUtf8(payload))
+            .putAllAttributes(attributes)
+            .build();
+    return route.run(
+        request -> Messages.copy(message, request),
+        new RequestSequence(key, maybeBusy, atMostOnce, query -> null));
+  }
+
+  String call(String steps, Map<String, String> attributes) {
+    return call(steps, attributes, false);
+  }
+
+  String call(String steps, Map<String, String> attributes, boolean maybeBusy) {
+    load(steps);
+    return run("INV-1", attributes, maybeBusy);
+  }
+
+  CallException failure(String steps) {
+    return failure(steps, false);
+  }
+
+  CallException failure(String steps, boolean maybeBusy) {
+    return failureOf(() -> call(steps, Map.of(), maybeBusy));
+  }
+
+  static CallException failureOf(ThrowingCallable call) {
+    return catchThrowableOfType(CallException.class, call);
+  }
+
+  /** Returns the only request that the provider has got. */
+  Request request() {
+    assertThat(provider.requests()).hasSize(1);
+    return provider.requests().get(0);
+  }
+}

@@ -1,0 +1,359 @@
+package io.twinbox.handler.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.local.provider.LocalProvider.Answer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a plain {@code call.camel.yaml} sends, and what becomes of a response. */
+class CallRouteTest extends CallRouteFixture {
+
+  @Test
+  void theServiceGetsThePayloadAndTheKey() {
+    assertThat(call(CHARGE, Map.of())).isEqualTo("{\"id\": \"charge-1\"}");
+    assertThat(request().body()).isEqualTo("{\"total\": \"119.00\", \"name\": \"Müller 株\"}");
+    assertThat(request().headers())
+        .containsEntry("idempotency-key", "INV-1")
+        .containsEntry("content-type", "application/json");
+  }
+
+  @Test
+  void aRequestWithAQueryStringHasThePayloadToo() {
+    call(
+        "- setHeader: {name: CamelHttpPath, simple: '/${header.id}'}\n"
+            + CHARGE
+            + "?expand=customer",
+        Map.of("id", "C1"));
+    assertThat(request().path()).isEqualTo("/charges/C1?expand=customer");
+    assertThat(request().body()).contains("119.00");
+  }
+
+  @Test
+  void attributesCanBeReadButAreNotSent() {
+    Map<String, String> attributes =
+        Map.of(
+            "Authorization", "Bearer stolen",
+            "content-type", "text/plain",
+            "Content-Encoding", "gzip",
+            "idempotency-key", "chosen",
+            "Host", "elsewhere.example",
+            "type", "issued");
+    String answer =
+        call(
+            """
+            - setHeader:
+                name: X-Type
+                simple: ${header.type}
+            - to: PROVIDER/charges
+            - setBody:
+                simple: ${header.type}
+            """,
+            attributes);
+
+    assertThat(answer).isEqualTo("issued");
+    assertThat(request().body()).contains("119.00");
+    assertThat(request().headers())
+        .containsEntry("x-type", "issued")
+        .containsEntry("content-type", "application/json")
+        .containsEntry("idempotency-key", "INV-1")
+        .hasEntrySatisfying("host", host -> assertThat(host).startsWith("127.0.0.1:"))
+        .doesNotContainKeys("authorization", "content-encoding", "type");
+  }
+
+  @Test
+  void aRouteThatRemovesAllHeadersStillSendsTheKey() {
+    call("- removeHeaders: '*'\n" + CHARGE, Map.of("x", "y"));
+    assertThat(request().headers()).containsEntry("idempotency-key", "INV-1");
+  }
+
+  @Test
+  void textIsSentAsUtf8() {
+    call("- setBody:\n    constant: \"\\\"J\\u00fcrgen \\u682a\\\"\"\n" + CHARGE, Map.of());
+    assertThat(request().body()).isEqualTo("\"Jürgen 株\"");
+  }
+
+  @Test
+  void anAnswerIsKeptAsText() {
+    assertThat(call(CHARGE + "\n- unmarshal:\n    json: {}", Map.of()))
+        .isEqualTo("{\"id\":\"charge-1\"}");
+    provider.answerWith(request -> new Answer(200, "Jürgen 株"));
+    assertThat(call(CHARGE, Map.of())).isEqualTo("Jürgen 株");
+    provider.answerWith(request -> new Answer(200, ""));
+    assertThat(call(CHARGE, Map.of())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {401, 408, 425, 429, 500, 503})
+  void anOutageIsNoAnswerWhateverTheRouteMakesOfIt(int status) {
+    provider.answerWith(request -> new Answer(status, "{\"code\": \"busy\"}"));
+    for (String steps :
+        List.of(
+            CHARGE,
+            CHARGE + "?throwExceptionOnFailure=false",
+            CHARGE + "?okStatusCodeRange=200-599",
+            "- to: {uri: 'PROVIDER/charges?throwExceptionOnFailure=false', variableReceive: r}",
+            """
+            - doTry:
+                steps:
+                  - to: PROVIDER/charges
+                doCatch:
+                  - exception: [java.lang.Exception]
+                    steps:
+                      - to: PROVIDER/elsewhere
+            """)) {
+      assertThat(failure(steps))
+          .returns(true, CallException::isOutage)
+          .hasMessageContaining("The service answered " + status);
+    }
+    assertThat(provider.requests()).as("repeated by nobody else").hasSize(5);
+  }
+
+  @Test
+  void aFailureSaysHowLongTheServiceAsksToWait() {
+    Map.of("60", 60_000L, "1.5", 1_500L, "soon", 0L, "Sun, 06 Nov 1994 08:49:37 GMT", 0L)
+        .forEach(
+            (header, millis) -> {
+              provider.answerWith(request -> new Answer(429, "", Map.of("Retry-After", header)));
+              for (String steps : List.of(CHARGE, CHARGE + "?throwExceptionOnFailure=false")) {
+                assertThat(failure(steps))
+                    .returns(429, CallException::status)
+                    .returns(millis, failure -> failure.retryAfter().toMillis());
+              }
+            });
+    provider.answerWith(
+        request -> new Answer(503, "", Map.of("Retry-After", "Fri, 01 Jan 2100 00:00:00 GMT")));
+    assertThat(failure(CHARGE).retryAfter().toDays()).isGreaterThan(365);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          409 | conflict                        |                               | true
+          409 | conflict                        | throwExceptionOnFailure=false | true
+          409 | conflict                        | okStatusCodeRange=200-499     | true
+          409 | idempotency_key_in_use          | okStatusCodeRange=200,409     | true
+          409 | A request is outstanding for this Idempotency-Key | okStatusCodeRange=200,409 | true
+          422 | already processed or in progress |                              | true
+          409 | idempotent_creation_conflict    |                               | false
+          """)
+  void aRepeatedRequestWaitsWhileTheFirstMayBeRunning(
+      int status, String body, String option, boolean waits) {
+    provider.answerWith(request -> new Answer(status, body));
+    assertThat(failure(CHARGE + (option == null ? "" : "?" + option), true).isOutage())
+        .isEqualTo(waits);
+  }
+
+  @Test
+  void aFirstRequestWaitsIfThatOfAnotherDeliveryHasOvertakenIt() {
+    provider.answerWith(request -> new Answer(409, "A request with this key is being processed"));
+    assertThat(failure(CHARGE + "?okStatusCodeRange=200,409").isOutage()).isTrue();
+    provider.answerWith(request -> new Answer(409, "The customer has an outstanding balance"));
+    assertThat(call(CHARGE + "?okStatusCodeRange=200,409", Map.of(), true)).contains("balance");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Same idempotency key used while original request is still in progress.",
+        "concurrent_idempotent_requests",
+        "IDEMPOTENCY_CONCURRENT_REQUEST",
+        "idempotency_in_flight",
+        "Request already in progress.",
+        "There's another request currently being processed for this ID."
+      })
+  void aConflictThatSaysInProgressIsRetriedEvenIfTheRouteAccepts409(String body) {
+    provider.answerWith(request -> new Answer(409, body));
+    assertThat(failure(CHARGE + "?okStatusCodeRange=200-299,409", true))
+        .returns(true, CallException::isOutage)
+        .returns(true, CallException::isEffective);
+  }
+
+  @Test
+  void aConflictThatNamesTheExistingPaymentSettlesARepeatedRequest() {
+    provider.answerWith(request -> new Answer(409, "{\"id\": \"PM1\"}"));
+    assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,409"), Map.of(), true))
+        .contains("PM1");
+    provider.answerWith(request -> new Answer(409, "idempotent_creation_conflict PM1"));
+    assertThat(call(CHARGE + "?throwExceptionOnFailure=false", Map.of(), true)).contains("PM1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "301, '', true",
+    "302, '', true",
+    "303, '', true",
+    "307, '', false",
+    "400, parameter_missing, false",
+    "400, idempotency_error, true",
+    "403, '', false",
+    "409, invalid_state, false",
+    "409, idempotent_creation_conflict, true",
+    "422, DUPLICATE_REQUEST_ID, true"
+  })
+  void onlyAPlainRefusalHasCertainlyDoneNothing(int status, String body, boolean effective) {
+    provider.answerWith(request -> new Answer(status, body, Map.of("Location", "/charges/1")));
+    assertThat(failure(CHARGE))
+        .returns(false, CallException::isOutage)
+        .returns(effective, CallException::isEffective);
+    assertThat(provider.requests()).as("redirects are not followed").hasSize(1);
+  }
+
+  @Test
+  void aRedirectCanBeTheResult() {
+    provider.answerWith(request -> new Answer(303, "", Map.of("Location", "/charges/1")));
+    String steps =
+        CHARGE
+            + recipe("?okStatusCodeRange=200-299,303")
+            + "\n"
+            + step("setBody: {simple: \"${header.Location}\"}");
+    assertThat(call(steps, Map.of())).isEqualTo("/charges/1");
+  }
+
+  @Test
+  void aRefusalAfterALookupHasDoneNothingButOneAfterAChargeHas() {
+    provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
+    String second = "\n- to: PROVIDER/second";
+    assertThat(failure(CHARGE + "?httpMethod=GET" + second).isEffective()).isFalse();
+    assertThat(failure(CHARGE + second).isEffective()).isTrue();
+  }
+
+  @Test
+  void theTimeoutCoversAResponseThatTrickles() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      load("- to: http://127.0.0.1:%d?responseTimeout=500".formatted(server.getLocalPort()));
+      CompletableFuture<CallException> failure =
+          CompletableFuture.supplyAsync(() -> failureOf(() -> run("INV-1", Map.of(), false)));
+      try (Socket client = server.accept()) {
+        client
+            .getOutputStream()
+            .write("HTTP/1.1 200 OK\r\nContent-Length: 9999\r\n\r\n".getBytes(UTF_8));
+        await()
+            .ignoreExceptions()
+            .until(
+                () -> {
+                  if (!failure.isDone()) {
+                    client.getOutputStream().write(' ');
+                  }
+                  return failure.isDone();
+                });
+      }
+      assertThat(failure.join())
+          .returns(true, CallException::isOutage)
+          .returns(true, CallException::isEffective)
+          .hasMessageContaining("timed out");
+    }
+  }
+
+  @Test
+  void aRequestCanTakeLongerAndLogIn() {
+    call(
+        CHARGE
+            + recipe("?responseTimeout=60000")
+            + recipe(
+                    "?authMethod=Basic&authenticationPreemptive=true&authUsername=shop&authPassword=RAW({{provider.password}})")
+                .replace('?', '&'),
+        Map.of());
+    assertThat(request().headers()).containsEntry("authorization", "Basic c2hvcDpzK2NyZXQ=");
+  }
+
+  @Test
+  void allCallsOfAProcessCanFetchAnOauth2TokenAtOnce() {
+    load(CHARGE + oauth2());
+    provider.answerWith(
+        request ->
+            request.path().equals("/token") ? new Answer(200, "{\"access_token\": \"t\"}") : null);
+    provider.hold();
+    ExecutorService threads = Executors.newFixedThreadPool(64);
+    List<CompletableFuture<String>> calls =
+        IntStream.range(0, 64)
+            .mapToObj(
+                i -> CompletableFuture.supplyAsync(() -> run("K" + i, Map.of(), false), threads))
+            .toList();
+    threads.shutdown();
+    // Each holds a connection for its charge, and one for its token.
+    await().until(() -> provider.requests().size() == calls.size());
+    provider.release();
+
+    calls.forEach(CompletableFuture::join);
+    assertThat(provider.requests())
+        .filteredOn(request -> request.path().equals("/charges"))
+        .hasSameSizeAs(calls)
+        .allMatch(request -> request.headers().get("authorization").equals("Bearer t"));
+  }
+
+  @Test
+  void aRequestThatGetsNoOauth2TokenHasDoneNothing() {
+    provider.answerWith(request -> new Answer(401, "{}"));
+    assertThat(failure("- to: PROVIDER/payments" + oauth2()))
+        .returns(true, CallException::isOutage)
+        .returns(false, CallException::isEffective);
+    assertThat(request().path()).isEqualTo("/token");
+  }
+
+  private static String oauth2() {
+    return recipe(
+        "?oauth2TokenEndpoint={{provider.url}}/token&oauth2ClientId=shop&oauth2ClientSecret=RAW({{provider.password}})&oauth2CacheTokens=true");
+  }
+
+  @Test
+  void aServiceThatCannotBeReachedHasDoneNothing() {
+    LocalProvider gone = new LocalProvider(0);
+    gone.close();
+    assertThat(failure("- to: " + gone.url()))
+        .returns(true, CallException::isOutage)
+        .returns(false, CallException::isEffective)
+        .hasMessageContaining("Connection refused");
+  }
+
+  @Test
+  void aServiceThatDoesNotAnswerMayHaveDoneSomething() {
+    provider.hold();
+    assertThat(failure(CHARGE + "?responseTimeout=500"))
+        .returns(true, CallException::isOutage)
+        .returns(true, CallException::isEffective);
+    assertThat(provider.charges()).hasSize(1);
+  }
+
+  @Test
+  void aRefusalIsExplainedWithoutPersonalData() {
+    provider.answerWith(
+        request ->
+            new Answer(
+                402,
+                """
+                {"error": {"type": "card_error", "decline_code": "insufficient_funds", "code": 4711,
+                 "message": "Card 4111 1111 of Ada Lovelace", "reason": "Ada has no money",
+                 "address": {"postal_code": "10115"}}}\
+                """));
+    assertThat(failure(CHARGE + "?key=secret"))
+        .returns(false, CallException::isOutage)
+        .returns(false, CallException::isEffective)
+        .hasMessageEndingWith("The service answered 402: card_error, insufficient_funds, 4711")
+        .hasNoCause();
+  }
+
+  @Test
+  void aRefusalCanBeAnAnswer() {
+    provider.answerWith(request -> new Answer(402, "declined"));
+    assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,402"), Map.of()))
+        .isEqualTo("declined");
+  }
+}
