@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.reconcile.Pair;
+import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
@@ -68,7 +68,7 @@ final class DeploymentCheck {
   }
 
   private void checkReconcile(Consumer<Finding> warnings) {
-    if (Pair.in(folder).isEmpty()) {
+    if (TotalsFiles.in(folder).isEmpty()) {
       mistakes.add(
           finding(
               folder.resolve(OVERLAY),

@@ -2,8 +2,8 @@ package io.twinbox.command;
 
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
-import io.twinbox.command.reconcile.Pair;
 import io.twinbox.command.reconcile.TotalsCheck;
+import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.test.GivenRows;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.command.test.TopicTests;
@@ -88,9 +88,9 @@ final class CheckCommand implements Callable<Integer> {
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
-        Pair.misnamedIn(folder).forEach(warnings);
+        TotalsFiles.misnamedIn(folder).forEach(warnings);
         boolean canParse = mistakes.isEmpty();
-        for (Pair pair : Pair.in(folder)) {
+        for (TotalsFiles pair : TotalsFiles.in(folder)) {
           mistakes.addAll(pair.check());
           try {
             if (canParse && pair.check().isEmpty()) {
@@ -152,7 +152,7 @@ final class CheckCommand implements Callable<Integer> {
     }
   }
 
-  private void checkTotals(Pair pair, TestDatabase tables) throws SQLException, IOException {
+  private void checkTotals(TotalsFiles pair, TestDatabase tables) throws SQLException, IOException {
     TotalsCheck totals = new TotalsCheck(pair);
     totals.requireSettings(TopicSettings.read(pair.folder(), Map.of()));
     if (database || tables != null) {

@@ -105,7 +105,7 @@ public final class Commands {
     }
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
-    OwnRun run = new OwnRun(environment, local);
+    LocalRunSettings run = new LocalRunSettings(environment, local);
     line.addSubcommand(new BackfillCommand(settings -> application.accept(run.addTo(settings))));
     line.addSubcommand(new RehearseCommand(environment));
     line.addSubcommand(new ReconcileCommand(environment, local));

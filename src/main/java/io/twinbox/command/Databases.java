@@ -45,7 +45,7 @@ final class Databases {
   DataSource primary() {
     String url = environment.getProperty("spring.datasource.url");
     if (url == null) {
-      OwnRun.require(environment);
+      LocalRunSettings.require(environment);
       throw new IllegalArgumentException("SPRING_DATASOURCE_URL is not set");
     }
     return dataSource(url, "spring.datasource");

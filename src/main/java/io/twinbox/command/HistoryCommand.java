@@ -44,7 +44,7 @@ final class HistoryCommand implements Callable<Integer> {
       "Run this in the consumer's folder on your computer, with the topic's query.sql in that folder or the one above it.";
 
   private final Environment environment;
-  private final OwnRun run;
+  private final LocalRunSettings run;
 
   @Spec private CommandSpec spec;
 
@@ -72,7 +72,7 @@ final class HistoryCommand implements Callable<Integer> {
   @Option(names = "--incomplete", description = "Continue even if some events no longer exist")
   private boolean incomplete;
 
-  HistoryCommand(Environment environment, OwnRun run) {
+  HistoryCommand(Environment environment, LocalRunSettings run) {
     this.run = run;
     this.environment = environment;
   }

@@ -2,8 +2,8 @@ package io.twinbox.command;
 
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.reconcile.Balance;
-import io.twinbox.command.reconcile.Ledger;
-import io.twinbox.command.reconcile.Pair;
+import io.twinbox.command.reconcile.TotalsFiles;
+import io.twinbox.command.reconcile.TotalsReconciler;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
@@ -59,8 +59,8 @@ final class ReconciledFolder implements AutoCloseable {
    */
   void compareAmounts(Environment settings, Instant from, Instant until, boolean scheduled)
       throws SQLException, InterruptedException {
-    Pair.misnamedIn(dir).forEach(file -> notes.add(file.toString()));
-    List<Pair> pairs = Pair.in(dir);
+    TotalsFiles.misnamedIn(dir).forEach(file -> notes.add(file.toString()));
+    List<TotalsFiles> pairs = TotalsFiles.in(dir);
     if (pairs.isEmpty()) {
       if (Folders.hasHandler(dir)) {
         notes.add(
@@ -70,12 +70,12 @@ final class ReconciledFolder implements AutoCloseable {
     }
     Databases databases = new Databases(settings);
     inbox = databases.connectToInbox();
-    Ledger ledger;
+    TotalsReconciler ledger;
     try (Connection outbox =
         databases.hasSeparateInbox() ? databases.primary().getConnection() : null) {
-      ledger = new Ledger(settings, outbox, inbox, from, until, progress);
+      ledger = new TotalsReconciler(settings, outbox, inbox, from, until, progress);
     }
-    for (Pair pair : pairs) {
+    for (TotalsFiles pair : pairs) {
       balances.add(ledger.compare(pair, scheduled));
     }
   }

@@ -32,7 +32,7 @@ public final class ConsumerFolder {
   private final CamelContext camel;
   private final Path dir;
   private final FurtherFiles further;
-  private final Map<RouteFile, Part> parts = new EnumMap<>(RouteFile.class);
+  private final Map<RouteFile, ReachableRoutes> parts = new EnumMap<>(RouteFile.class);
   private final List<Finding> mistakes = new ArrayList<>();
 
   private final List<Statement> statements = new ArrayList<>();
@@ -52,7 +52,8 @@ public final class ConsumerFolder {
       Path file = dir.resolve(kind.fileName);
       try {
         if (kind == RouteFile.HANDLE || Files.exists(file)) {
-          parts.put(kind, Part.of(kind, ParsedFile.parse(camel, file), further.parsed, camel));
+          parts.put(
+              kind, ReachableRoutes.of(kind, ParsedFile.parse(camel, file), further.parsed, camel));
         }
       } catch (StartupException e) {
         mistakes.addAll(e.findings());
@@ -60,7 +61,7 @@ public final class ConsumerFolder {
     }
   }
 
-  private <T> List<T> all(Function<Part, List<T>> of) {
+  private <T> List<T> all(Function<ReachableRoutes, List<T>> of) {
     return parts.values().stream().flatMap(part -> of.apply(part).stream()).distinct().toList();
   }
 
@@ -94,7 +95,7 @@ public final class ConsumerFolder {
 
   /** Returns the files that the routes are in, and those that they name. */
   List<Path> files() {
-    return all(Part::files).stream()
+    return all(ReachableRoutes::files).stream()
         .flatMap(file -> Stream.concat(Stream.of(file.path()), file.mentioned().stream()))
         .map(Folders::absolute)
         .toList();
@@ -102,9 +103,9 @@ public final class ConsumerFolder {
 
   public List<Setting> settings() {
     List<Setting> settings = new ArrayList<>();
-    all(Part::files)
+    all(ReachableRoutes::files)
         .forEach(file -> settings.addAll(Setting.in(file.path(), file.source().text())));
-    all(Part::templates).forEach(file -> settings.addAll(Setting.inTemplate(file)));
+    all(ReachableRoutes::templates).forEach(file -> settings.addAll(Setting.inTemplate(file)));
     return settings;
   }
 
@@ -125,14 +126,14 @@ public final class ConsumerFolder {
    */
   public List<Finding> guard(DataSource dataSource, Connection database) {
     List<Finding> warnings = new ArrayList<>(Jars.ofOtherVersions(camel, dir));
-    for (Part part : parts.values()) {
+    for (ReachableRoutes part : parts.values()) {
       HandlerGuard guard = new HandlerGuard(part.kind(), camel, dataSource, database);
       mistakes.addAll(guard.check(part));
       warnings.addAll(guard.warnings());
       statements.addAll(guard.statements);
     }
     Set<String> ids = new HashSet<>();
-    for (RouteDefinition route : all(Part::routes)) {
+    for (RouteDefinition route : all(ReachableRoutes::routes)) {
       route.addInterceptStrategy(
           new GuardedSteps(has(RouteFile.HANDLE, route), has(RouteFile.CALL, route)));
       if (route.getId() != null && !ids.add(route.getId())) {
@@ -144,7 +145,7 @@ public final class ConsumerFolder {
     // A file that cannot be read matters only if a route is missing, and may then be the cause.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
-    warnings.addAll(further.unused(all(Part::files), all(Part::routes)));
+    warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
     return warnings;
   }
 
@@ -161,7 +162,7 @@ public final class ConsumerFolder {
   /** Adds the guarded routes to Camel, in place of those that were loaded before. */
   public void start() {
     GuardedSteps.removeRoutes(camel);
-    all(Part::files).forEach(file -> file.addTo(camel, all(Part::routes)));
+    all(ReachableRoutes::files).forEach(file -> file.addTo(camel, all(ReachableRoutes::routes)));
   }
 
   /** For a command: also starts Camel, which only then builds the routes. */

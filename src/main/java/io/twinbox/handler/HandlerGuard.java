@@ -43,7 +43,7 @@ class HandlerGuard {
   }
 
   /** Returns everything that is wrong with the handler or the call. */
-  List<Finding> check(Part part) {
+  List<Finding> check(ReachableRoutes part) {
     List<RouteDefinition> routes = part.routes();
     Set<String> entries = new HashSet<>();
     List<Finding> findings = new ArrayList<>();

@@ -101,7 +101,7 @@ public final class TopicQuery {
   public static List<Finding> check(Path file, Environment settings) {
     try {
       TopicQuery query = read(file, settings);
-      if (!Script.onlyAddsFunctions(query.text)) {
+      if (!SingleSelectCheck.onlyAddsFunctions(query.text)) {
         query.assertSingleSelect();
       }
       String code = query.sql.code();
@@ -119,7 +119,7 @@ public final class TopicQuery {
   }
 
   private void assertSingleSelect() {
-    Script.in(path, text)
+    SingleSelectCheck.in(path, text)
         .ifPresent(
             script -> {
               throw new StartupException(script);
@@ -202,7 +202,7 @@ public final class TopicQuery {
     if (!StatementType.SELECT.equals(plan.getStatementType())) {
       throw new IllegalArgumentException(
           "%s must be a single SELECT, not %s. %s"
-              .formatted(file, plan.getStatementType(), Script.REASON));
+              .formatted(file, plan.getStatementType(), SingleSelectCheck.REASON));
     }
     List<String> mistakes = new ArrayList<>();
     List<String> names = new ArrayList<>();

@@ -8,7 +8,7 @@ import com.google.zetasql.Type;
 import com.google.zetasql.Value;
 import com.google.zetasql.ZetaSQLValue.ValueProto;
 import io.twinbox.local.bigquery.Faults.Call;
-import io.twinbox.produce.Script;
+import io.twinbox.produce.SingleSelectCheck;
 import java.math.BigDecimal;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
@@ -139,7 +139,7 @@ final class RestApi {
     Matcher statement = STATEMENT.matcher(sql);
     String first = statement.lookingAt() ? statement.group(1).toUpperCase(Locale.ROOT) : "";
     if (!first.matches("INSERT|UPDATE|DELETE|MERGE|CREATE|DROP|ALTER")
-        && Script.in("", sql).isPresent()) {
+        && SingleSelectCheck.in("", sql).isPresent()) {
       first = "SCRIPT";
     }
     switch (first) {

@@ -1,10 +1,10 @@
 package io.twinbox.local.schema;
 
-import static io.twinbox.local.schema.Script.pattern;
+import static io.twinbox.local.schema.PsqlScript.pattern;
 
 import io.twinbox.database.SqlResources;
-import io.twinbox.local.schema.Script.Step;
-import io.twinbox.local.schema.Script.UnsupportedException;
+import io.twinbox.local.schema.PsqlScript.Step;
+import io.twinbox.local.schema.PsqlScript.UnsupportedException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;

@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.mapping;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.Statement;
-import io.twinbox.local.schema.Script.Step;
-import io.twinbox.local.schema.Script.UnsupportedException;
+import io.twinbox.local.schema.PsqlScript.Step;
+import io.twinbox.local.schema.PsqlScript.UnsupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -65,7 +65,7 @@ final class Rights {
     try {
       createRoles(new JdbcTemplate(server.dataSource(database)), server.consumer());
       Loader loader = new Loader(server, database);
-      for (List<Step> session : new Script(List.of(file), server.consumer()).sessions) {
+      for (List<Step> session : new PsqlScript(List.of(file), server.consumer()).sessions) {
         loader.runEach(
             session,
             mistake -> warnings.accept(mistake + ". In production, psql would stop here."));

@@ -1,7 +1,7 @@
 package io.twinbox.local.schema;
 
 import io.twinbox.database.SqlResources;
-import io.twinbox.local.schema.Script.Step;
+import io.twinbox.local.schema.PsqlScript.Step;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -15,13 +15,13 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 public final class TeamSchema {
 
   private static final Pattern OUTBOX =
-      Script.pattern(
+      PsqlScript.pattern(
           "CREATE TABLE (?:IF NOT EXISTS )?(?:\"([^\"]+)\"|(\\w+))\\.\"?pubsub_outbox\"? ?\\(");
 
   private static final Pattern QUALIFIED = Pattern.compile("(?:\"([^\"]+)\"|(\\w+))\\.\"?(\\w+)");
 
   private final ThrowawayServer server;
-  final Script script;
+  final PsqlScript script;
 
   /** A dump of production's database has Twinbox's tables, too. They may be of another version. */
   private final Set<Path> dumpsWithTwinbox = new HashSet<>();
@@ -33,7 +33,7 @@ public final class TeamSchema {
    */
   public TeamSchema(List<Path> files, ThrowawayServer server) {
     this.server = server;
-    script = new Script(files, server.consumer());
+    script = new PsqlScript(files, server.consumer());
     for (Step step : script.sessions.stream().flatMap(List::stream).toList()) {
       Matcher outbox = OUTBOX.matcher(step.text());
       if (outbox.lookingAt()) {

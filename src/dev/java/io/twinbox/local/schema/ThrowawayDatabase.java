@@ -6,7 +6,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.Statement;
-import io.twinbox.local.schema.Script.Step;
+import io.twinbox.local.schema.PsqlScript.Step;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ThrowawayDatabase implements TestDatabase {
    * path counts unless it is the usual one.
    */
   private static final Pattern SETTING =
-      Script.pattern(
+      PsqlScript.pattern(
           "SET (SESSION )?((TIME ?ZONE|\\w+\\.\\w+)\\b"
               + "|search_path ?(=|TO)(?!([ ,'\"]|\\$user|public|pg_catalog|DEFAULT)*$))");
 

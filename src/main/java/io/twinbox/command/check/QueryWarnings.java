@@ -6,9 +6,9 @@ import io.twinbox.config.QueryText;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
 import io.twinbox.produce.RowLimit;
-import io.twinbox.produce.Script;
 import io.twinbox.produce.Select;
 import io.twinbox.produce.Select.Use;
+import io.twinbox.produce.SingleSelectCheck;
 import io.twinbox.produce.Token;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class QueryWarnings {
 
   public static List<Finding> in(Path file, Environment settings) {
     String text = new QueryText(file, settings).toString();
-    return Script.in(file, text)
+    return SingleSelectCheck.in(file, text)
         .map(List::of)
         .orElseGet(() -> in(file.toString(), new SqlText(text, SqlText.Dialect.BIGQUERY)));
   }

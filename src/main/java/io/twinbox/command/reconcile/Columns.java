@@ -37,7 +37,7 @@ record Columns(List<String> groups, List<String> totals) {
   /**
    * @throws IllegalArgumentException if the statements cannot be compared
    */
-  static Columns of(Pair pair, List<Column> bigQuery, List<Column> postgres) {
+  static Columns of(TotalsFiles pair, List<Column> bigQuery, List<Column> postgres) {
     Set<String> names = validNames(pair.bigQuery(), bigQuery);
     Set<String> others = validNames(pair.postgres(), postgres);
     if (!names.equals(others)) {

@@ -12,10 +12,10 @@ import org.springframework.core.env.Environment;
 /** Finds the mistakes in a pair that would otherwise show only when reconcile runs it. */
 public final class TotalsCheck {
 
-  private final Pair pair;
+  private final TotalsFiles pair;
   private List<Column> postgres;
 
-  public TotalsCheck(Pair pair) {
+  public TotalsCheck(TotalsFiles pair) {
     this.pair = pair;
   }
 
@@ -29,7 +29,8 @@ public final class TotalsCheck {
    */
   public void parseInPostgres(Connection tables) {
     postgres =
-        new PostgresTotals(pair.postgres(), Ledger.jdbc(tables), Instant.EPOCH, Instant.now())
+        new PostgresTotals(
+                pair.postgres(), TotalsReconciler.jdbc(tables), Instant.EPOCH, Instant.now())
             .columns();
     Columns.validNames(pair.postgres(), postgres);
   }

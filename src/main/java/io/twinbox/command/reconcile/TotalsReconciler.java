@@ -20,7 +20,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Compares what a consumer has booked with BigQuery, and records each result. */
-public final class Ledger {
+public final class TotalsReconciler {
 
   private static final String PER_QUERY = "twinbox.produce.max-bytes-billed";
   private static final String PER_DAY = "twinbox.produce.max-bytes-billed-per-day";
@@ -40,7 +40,7 @@ public final class Ledger {
    * @param inbox the consumer's database. Differences can be read until it is closed
    * @param until null for where events have settled
    */
-  public Ledger(
+  public TotalsReconciler(
       Environment settings,
       Connection outbox,
       Connection inbox,
@@ -70,7 +70,7 @@ public final class Ledger {
   }
 
   /** A mistake in the pair, or an error of BigQuery, is a result too. */
-  public Balance compare(Pair pair, boolean scheduled) throws InterruptedException {
+  public Balance compare(TotalsFiles pair, boolean scheduled) throws InterruptedException {
     Balance balance;
     bytesBilled = 0;
     try {
@@ -83,7 +83,7 @@ public final class Ledger {
     return balance;
   }
 
-  private Comparison run(Pair pair) throws InterruptedException {
+  private Comparison run(TotalsFiles pair) throws InterruptedException {
     List<Finding> mistakes = pair.check();
     if (!mistakes.isEmpty()) {
       throw new StartupException(mistakes);
@@ -109,7 +109,7 @@ public final class Ledger {
     return comparison;
   }
 
-  private Balance judge(Pair pair, Comparison amounts) {
+  private Balance judge(TotalsFiles pair, Comparison amounts) {
     boolean differs = amounts.differing() > 0;
     // Rows that produce has not read yet would be a difference, so equal sides have none.
     boolean isFinal = !until.isAfter(settled.until()) || (settled.moving() == 0 && !differs);
@@ -146,7 +146,7 @@ public final class Ledger {
         : cause + " No part of this span has settled.";
   }
 
-  private Balance balance(Pair pair, Result result, String reason, Comparison comparison) {
+  private Balance balance(TotalsFiles pair, Result result, String reason, Comparison comparison) {
     String consumer = settings.getRequiredProperty("twinbox.consumer");
     return new Balance(consumer, pair.name(), since, until, result, reason, comparison);
   }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognises a file that has other statements than one SELECT. */
-public final class Script {
+public final class SingleSelectCheck {
 
   static final String REASON =
       "Twinbox checks its columns and its cost before it runs, and uses it as a subquery. Replace"
@@ -21,7 +21,7 @@ public final class Script {
   private static final Pattern TEMPORARY_FUNCTIONS =
       Pattern.compile("(?i)\\A(\\s*CREATE\\s+(OR\\s+REPLACE\\s+)?TEMP\\w*\\s+FUNCTION\\b[^;]*+;)+");
 
-  private Script() {}
+  private SingleSelectCheck() {}
 
   public static Optional<Finding> in(Object file, String text) {
     SqlText sql = new SqlText(text, SqlText.Dialect.BIGQUERY);

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Splits files into statements as psql does, with its variables and includes. */
-final class Script {
+final class PsqlScript {
 
   /**
    * @param text for matching: without comments, and with single spaces
@@ -69,7 +69,7 @@ final class Script {
   private final Deque<Path> includeStack = new ArrayDeque<>();
   private final Map<Path, Path> includedBy = new HashMap<>();
 
-  Script(List<Path> files, String consumer) {
+  PsqlScript(List<Path> files, String consumer) {
     variables.put("consumer", consumer);
     files.forEach(file -> readSession(file, text(file)));
   }

@@ -12,7 +12,7 @@ import org.springframework.core.env.MapPropertySource;
 import picocli.CommandLine.ParseResult;
 
 /** Leads a command of twinbox-dev.jar to the run of its project, unless a database is set. */
-final class OwnRun {
+final class LocalRunSettings {
 
   private static final String URL = "spring.datasource.url";
   private static final String WHY_NONE = "local-run.missing";
@@ -24,7 +24,7 @@ final class OwnRun {
   /**
    * @param local null in twinbox.jar
    */
-  OwnRun(Environment environment, LocalBackends local) {
+  LocalRunSettings(Environment environment, LocalBackends local) {
     this.environment = environment;
     this.local = local;
   }

@@ -18,9 +18,10 @@ import org.apache.camel.model.ToDefinition;
  *
  * @param files its own, and then the further ones that it uses
  */
-record Part(RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes) {
+record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes) {
 
-  static Part of(RouteFile kind, ParsedFile own, List<ParsedFile> further, CamelContext camel) {
+  static ReachableRoutes of(
+      RouteFile kind, ParsedFile own, List<ParsedFile> further, CamelContext camel) {
     List<RouteDefinition> routes = new ArrayList<>(own.routes());
     List<RouteDefinition> others = new ArrayList<>();
     further.forEach(file -> others.addAll(file.routes()));
@@ -40,7 +41,7 @@ record Part(RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes
     Stream<ParsedFile> used =
         further.stream()
             .filter(file -> file.hasOnlyBeans() || !Collections.disjoint(file.routes(), routes));
-    return new Part(kind, Stream.concat(Stream.of(own), used).toList(), routes);
+    return new ReachableRoutes(kind, Stream.concat(Stream.of(own), used).toList(), routes);
   }
 
   private static String target(ProcessorDefinition<?> step) {

@@ -3,18 +3,18 @@ package io.twinbox.command.reconcile;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import io.twinbox.produce.Script;
+import io.twinbox.produce.SingleSelectCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Two statements in a consumer's folder that must return the same totals. */
-public record Pair(Path folder, String name) {
+public record TotalsFiles(Path folder, String name) {
 
   /** Returns a folder's pairs, including those that lack a file. */
-  public static List<Pair> in(Path folder) {
-    return Folders.totals(folder).stream().map(name -> new Pair(folder, name)).toList();
+  public static List<TotalsFiles> in(Path folder) {
+    return Folders.totals(folder).stream().map(name -> new TotalsFiles(folder, name)).toList();
   }
 
   /** Finds files that look like totals. Beside a valid pair, nobody would miss them. */
@@ -57,7 +57,7 @@ public record Pair(Path folder, String name) {
               "Move both files of the pair to the consumer's folder."));
     }
     if (Files.exists(bigQuery()) && Files.exists(postgres())) {
-      return Script.in(bigQuery(), TopicFile.read(bigQuery())).stream().toList();
+      return SingleSelectCheck.in(bigQuery(), TopicFile.read(bigQuery())).stream().toList();
     }
     return Stream.of(bigQuery(), postgres())
         .filter(file -> !Files.exists(file))
