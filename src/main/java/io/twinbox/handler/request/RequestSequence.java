@@ -4,6 +4,7 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
 import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.request.WithheldValues.Sent;
 import io.twinbox.handler.request.WithheldValues.Withheld;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -16,7 +17,6 @@ import org.apache.camel.Message;
 import org.apache.camel.StreamCache;
 import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
 import org.apache.camel.component.http.HttpMethods;
-import org.apache.camel.http.base.HttpOperationFailedException;
 import org.apache.camel.util.CaseInsensitiveMap;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
@@ -268,19 +268,22 @@ public final class RequestSequence {
     /** Notes what became of the request, and prepares the message for the next steps. */
     void end() {
       ObservedRequest.CURRENT.remove();
+      recordOutcome();
+      prepareNextSteps();
+    }
+
+    private void recordOutcome() {
       Exception thrown = exchange.getException();
-      HttpOperationFailedException response = observed.errorResponse();
-      Exception failure = thrown == null ? response : thrown;
+      Exception failure = thrown == null ? observed.errorResponse() : thrown;
       if (failure != null && HttpFailure.isOutage(failure, maybeBusy, expectsConflict)) {
         outage = true;
         fatal = failure;
         exchange.setException(failure);
       }
-      Exception rejected = exchange.getException();
       hasSent |= observed.mayChangeSomething();
-      if (observed.mayChangeSomething()
-          && failedLookup == null
-          && (rejected == null || !HttpFailure.isWithoutEffect(rejected))) {
+      // Null also for an error response that the route takes as a result.
+      Exception rejected = exchange.getException();
+      if (mayHaveTakenEffect(rejected)) {
         effective = true;
         hasSucceeded |= failure == null;
         lookups.confirm();
@@ -290,21 +293,33 @@ public final class RequestSequence {
           fatal = rejected;
         }
       }
+    }
+
+    private boolean mayHaveTakenEffect(Exception rejected) {
+      return observed.mayChangeSomething()
+          && failedLookup == null
+          && (rejected == null || !HttpFailure.isWithoutEffect(rejected));
+    }
+
+    /** The next steps can read the response, but the next request does not send it. */
+    private void prepareNextSteps() {
       Message message = exchange.getMessage();
-      Withheld responseBody = null;
+      Withheld response = null;
       if (message.getBody() == encoded) {
         // The request has failed, or its response is in a variable.
         message.setBody(body);
       } else {
-        responseBody = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
+        response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
       }
-      boolean usedBody = observed.hasBody() && responseBody != null;
-      // The route derives each key from the event's, so that suffixes do not pile up.
-      Object nextKey =
-          observed.isLookup()
-              ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
-              : key;
-      WithheldValues.collect(exchange, nextKey, headers, removed, usedBody, responseBody);
+      Sent sent = new Sent(headers, removed, observed.hasBody() && response != null);
+      WithheldValues.afterRequest(exchange, sent, nextKey(), response);
+    }
+
+    /** The route derives each key from the event's, so that suffixes do not pile up. */
+    private Object nextKey() {
+      return observed.isLookup()
+          ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
+          : key;
     }
   }
 }

@@ -20,7 +20,31 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   /**
    * The next request sends the replacement instead of the value, unless the route sets another one.
    */
-  record Withheld(Object value, Object replacement) {}
+  record Withheld(Object value, Object replacement) {
+
+    /** By identity: an equal value that the route has set since is meant to be sent. */
+    boolean is(Object current) {
+      return value == current;
+    }
+  }
+
+  /**
+   * What a request was made of.
+   *
+   * @param removed the headers that were withheld from it
+   * @param usedBody whether it had a body, to which its Content-Type belonged
+   */
+  record Sent(Map<String, Object> headers, Map<String, Object> removed, boolean usedBody) {
+
+    private Map<String, Object> headersOfNextRequest() {
+      Map<String, Object> next = new CaseInsensitiveMap(headers);
+      OF_ONE_REQUEST.forEach(next::remove);
+      if (usedBody) {
+        next.put(Exchange.CONTENT_TYPE, JSON);
+      }
+      return next;
+    }
+  }
 
   private static final String PROPERTY = "callLeftovers";
   private static final String JSON = "application/json";
@@ -66,7 +90,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
 
   /** Notes that a step has parsed the body. A parsed response is withheld like the original. */
   void parsed(Exchange exchange, Object original) {
-    if (body != null && body.value == original) {
+    if (body != null && body.is(original)) {
       Withheld response = new Withheld(exchange.getMessage().getBody(), body.replacement);
       exchange.setProperty(PROPERTY, new WithheldValues(headers, response));
     }
@@ -78,14 +102,14 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     headers.forEach(
         (name, entry) -> {
           Withheld header = (Withheld) entry;
-          if (message.getHeader(name) == header.value) {
+          if (header.is(message.getHeader(name))) {
             removed.put(name, message.removeHeader(name));
             if (header.replacement != null) {
               message.setHeader(name, header.replacement);
             }
           }
         });
-    if (body != null && message.getBody() == body.value) {
+    if (body != null && body.is(message.getBody())) {
       message.setBody(body.replacement);
     }
     return removed;
@@ -95,34 +119,27 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
    * Notes what a request has left in the message.
    *
    * @param key what the route reads as the key from now on
-   * @param sent the headers of the request
-   * @param removed the headers that were withheld from it
-   * @param usedBody whether it had a body, to which its Content-Type belonged
    * @param response null if the message has none as its body
    */
-  static void collect(
-      Exchange exchange,
-      Object key,
-      Map<String, Object> sent,
-      Map<String, Object> removed,
-      boolean usedBody,
-      Withheld response) {
-    Map<String, Object> next = new CaseInsensitiveMap(sent);
-    OF_ONE_REQUEST.forEach(next::remove);
-    if (usedBody) {
-      next.put(Exchange.CONTENT_TYPE, JSON);
-    }
-    Map<String, Object> current = exchange.getMessage().getHeaders();
-    removed.forEach(current::putIfAbsent);
-    next.forEach(current::putIfAbsent);
-    current.put(IdempotencyKeys.HEADER, key);
+  static void afterRequest(Exchange exchange, Sent sent, Object key, Withheld response) {
+    Map<String, Object> next = sent.headersOfNextRequest();
+    Map<String, Object> readable = exchange.getMessage().getHeaders();
+    sent.removed.forEach(readable::putIfAbsent);
+    next.forEach(readable::putIfAbsent);
+    readable.put(IdempotencyKeys.HEADER, key);
+    exchange.setProperty(PROPERTY, new WithheldValues(allBut(next, readable), response));
+  }
+
+  /** Withholds each header of the message that the next request should not have. */
+  private static Map<String, Object> allBut(Map<String, Object> next, Map<String, Object> current) {
     Map<String, Object> headers = new CaseInsensitiveMap();
     current.forEach(
         (name, value) -> {
-          if (value != next.get(name)) {
-            headers.put(name, new Withheld(value, next.get(name)));
+          Withheld header = new Withheld(value, next.get(name));
+          if (!header.is(header.replacement)) {
+            headers.put(name, header);
           }
         });
-    exchange.setProperty(PROPERTY, new WithheldValues(headers, response));
+    return headers;
   }
 }
