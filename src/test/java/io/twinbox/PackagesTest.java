@@ -36,6 +36,22 @@ class PackagesTest {
     }
   }
 
+  /** Whatever order the page gives them. */
+  @Test
+  void nothingThatRunsInAPodImportsATool() throws IOException {
+    Path root = Path.of("src/main/java/io/twinbox");
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.startsWith(root.resolve("command"))
+            && !file.endsWith("TwinboxApplication.java")) {
+          assertThat(names(PACKAGE, Files.readString(file)))
+              .as("The packages that %s uses", file)
+              .noneMatch(name -> name.startsWith("command"));
+        }
+      }
+    }
+  }
+
   private static List<String> names(Pattern pattern, String text) {
     return pattern.matcher(text).results().map(m -> m.group(1).replace("io.twinbox.", "")).toList();
   }
