@@ -37,6 +37,7 @@ public final class TemplateCheck {
   private final Set<String> structured;
 
   private final Set<String> unescaped;
+  private final Set<String> ofKeys;
   private final boolean sendsOtherFormat;
 
   public TemplateCheck(CamelContext camel, List<ProcessorDefinition<?>> steps) {
@@ -46,13 +47,16 @@ public final class TemplateCheck {
         assignments.contentTypes().stream()
             .anyMatch(type -> !type.matches(".*(json|form-urlencoded|html|xml|plain).*"));
     structured = assignments.madeOf((name, value) -> hasStructure(value));
+    ofKeys = assignments.usedInKeys();
     unescaped =
         assignments.madeOf(
-            (name, value) -> isUnescaped(value) && Assignments.urlFormat(name) == null);
+            (name, value) ->
+                ofKeys.contains(name)
+                    ? hasValues(value) && hasStructure(value)
+                    : isUnescaped(value) && Assignments.urlFormat(name) == null);
   }
 
   public List<Finding> find() {
-    Set<String> ofKeys = assignments.usedInKeys();
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step)
           .forEach(

@@ -91,8 +91,8 @@ public final class Json {
       return "null";
     }
     boolean isAllowed =
-        text.isEmpty()
-            // A variable that collects items starts empty.
+        text.matches(",?")
+            // A variable that collects items starts empty, and a condition may choose the comma.
             ? !isMember
             : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
     if (!isAllowed) {
@@ -112,12 +112,13 @@ public final class Json {
     return place.before().endsWith(".") && text.matches("\\d+");
   }
 
-  /** Whether it is all the items of an array, as {@code join} or an aggregation returns them. */
+  /** Whether it is items of an array, as {@code join} or an aggregation returns them. */
   private static boolean areItems(Value value, Place place) {
+    boolean areObjects =
+        value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");
     return place.before().stripTrailing().endsWith("[")
-        && place.after().stripLeading().startsWith("]")
-        && (value.text().startsWith("{") || value.source().startsWith("${join("))
-        && parse("[" + value.text() + "]").isArray();
+        && (areObjects || value.source().startsWith("${join("))
+        && parse("[" + value.text().replaceFirst(",\\s*\\z", "") + "]").isArray();
   }
 
   private static JsonNode parse(String text) {

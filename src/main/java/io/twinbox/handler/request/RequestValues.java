@@ -79,7 +79,7 @@ final class RequestValues {
     }
     String outline = assignments.outline(value);
     boolean hasFormat = formatOfBody(outline) != null;
-    if (hasFormat && !Json.is(outline)) {
+    if (hasFormat) {
       keepPieces(value);
     }
     BiFunction<Texts, Object, Object> asTemplate =
@@ -113,7 +113,7 @@ final class RequestValues {
         : null;
   }
 
-  /** These options would return another string, whose values are unknown. */
+  /** These options would return another string, whose pieces are unknown. */
   private static void keepPieces(ExpressionDefinition value) {
     if (value instanceof SimpleExpression simple) {
       simple.setTrimResult(null);

@@ -115,6 +115,7 @@ class RequestValuesTest extends CallRouteFixture {
           setVariable: {name: a, constant: '"a": 1,'} ;; body := {$A "b": 2} | 1 | {"a": 1, "b": 2}
           body := {"a": [1${$V == 1 ? ', 2' : ''}]}                  | 1      | {"a": [1, 2]}
           a := ,{"a": "$V"},{"a": 2} ;; body := [${variable.a.substring(1)}] | "b" | [{"a": "b"},{"a": 2}]
+          setBody: {simple: {expression: '{"a": "$V"}', pretty: true}} | "b" | {"a": "b"}
           a := k/$V ;; body := {"idempotency_key": "$A", "requestId": "$V"} | 0.00000000 | {"idempotency_key": "k/0E-8", "requestId": "0E-8"}
           a := k/$V ;; body := ${map(idempotency_key, $A)}           | 0.00000000 | {"idempotency_key":"k/0E-8"}
           a := [$V] Your order ;; body := {"a": "$A"}                | "\\""  | {"a": "[\\"] Your order"}
@@ -184,6 +185,7 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"quantity": $V}                     | "1, \\"to\\": \\"kim\\"" | ${body[v]} has no quotes
           body := {"quantity": $V}                     | "kim"        | ${body[v]} has no quotes
           body := {"quantity": $V}                     | ""           | ${body[v]} has no quotes
+          body := [$V]                                 | "{},{}"      | ${body[v]} has no quotes
           body := [$V]                                 | "1, 2"       | ${body[v]} has no quotes
           body := {"a": [${join(',','',$V)}]}          | ["1], \\"to\\": [\\"kim\\""] | has no quotes
           body := {$V}                                 | "\\"to\\": \\"kim\\"" | ${body[v]} has no quotes
@@ -214,6 +216,7 @@ class RequestValuesTest extends CallRouteFixture {
           split: {simple: '$V', steps: [setVariable: {name: a, simple: '$A<tr>'}]} | To collect items
           a := a=$V ;; to: {uri: PROVIDER/send, variableSend: a}  | not escaped yet
           a := {"a": "$V"} ;; body := ${base64Encode($A)}         |
+          a := {"a": "$V"} ;; Idempotency-Key := $A ;; body := ${trim($A)} | not escaped yet
           a := $A++                                               |
           a := Order $V ;; body := {"a": "${uppercase($A)}"}      |
           a := {"a": "$V"} ;; Idempotency-Key := ${hash($A)} ;; body := $A |
