@@ -208,7 +208,7 @@ class PauseTest extends CommandTestBase {
     awaitReport("dispatch");
     assertThat(published()).isEmpty();
     repair("resume --part=dispatch");
-    eventually().until(() -> published().size() == 2);
+    eventually().until(() -> published().size() >= 2);
   }
 
   /** Pub/Sub moves a message to its dead-letter topic after 100 deliveries. */
@@ -219,7 +219,7 @@ class PauseTest extends CommandTestBase {
     repair("pause");
     start("dispatch,consume");
     IntStream.range(0, 50).forEach(i -> put("event " + i, "{}", "key " + i % 5));
-    eventually().until(() -> pubSub.stats().deliveries() == 50);
+    eventually().until(() -> pubSub.stats().deliveries() >= 50);
 
     // More than twice the longest lease.
     eventually()

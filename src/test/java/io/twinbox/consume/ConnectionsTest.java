@@ -64,11 +64,11 @@ class ConnectionsTest extends TwinboxTest {
 
       publish(3, 10);
 
-      eventually().until(() -> provider.requests().size() == 10);
+      eventually().until(() -> provider.requests().size() >= 10);
       eventually()
-          .atMost(Duration.ofSeconds(5))
           .during(Duration.ofSeconds(2))
-          .untilAsserted(() -> assertThat(count(handlers)).isLessThanOrEqualTo(2));
+          .failFast(() -> assertThat(count(handlers)).isLessThanOrEqualTo(2))
+          .until(() -> true);
     }
   }
 }

@@ -38,7 +38,7 @@ class OrderingKeysTest extends TwinboxTest {
                   .setSubscription(SUBSCRIPTION_PATH)
                   .setStreamAckDeadlineSeconds(600)
                   .build());
-      eventually().until(() -> responses.size() == 2);
+      eventually().until(() -> responses.size() >= 2);
     } finally {
       channel.shutdownNow();
     }

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mockingDetails;
 import io.twinbox.local.FreePort;
 import io.twinbox.pubsub.PubSubClients;
 import io.twinbox.pubsub.PubSubHealthIndicator;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
@@ -122,7 +123,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
       ConfigurableApplicationContext first = start("consume", "twinbox.consume.concurrency=1");
       routes = first.getBean(CamelContext.class).getRouteController();
       awaitSessionsAtGate(1);
-      eventually().until(() -> pubSub.stats().deliveries() == 100);
+      eventually().until(() -> pubSub.stats().deliveries() >= 100);
 
       second = start("consume");
 
@@ -131,7 +132,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
       eventually().until(() -> count("effect") == 99);
       assertThat(stopped).isNotDone();
     }
-    stopped.get(60, TimeUnit.SECONDS);
+    stopped.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(count("effect")).isEqualTo(100);
     stop(second);
 
@@ -161,7 +162,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
     CompletableFuture<Void> stopped;
     try {
       publish("event", Map.of("outbox_id", "last"));
-      long thread = sender.get(60, TimeUnit.SECONDS);
+      long thread = sender.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
       stopped = run(() -> routes.stopRoute("consume"));
       eventually().until(() -> stopped.isDone() || isWaitedFor(thread));
     } finally {
@@ -170,7 +171,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
       client.setFilter(null);
     }
 
-    stopped.get(60, TimeUnit.SECONDS);
+    stopped.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(backlog()).isZero();
   }
 

@@ -8,6 +8,7 @@ import com.google.pubsub.v1.Subscription;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.pubsub.LocalPubSub;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.Tutorial;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
@@ -82,7 +83,7 @@ class DeployedShopTest {
 
     String effect = "SELECT reserved || ' ' || total FROM stock, payment";
     await()
-        .atMost(Duration.ofMinutes(1))
+        .atMost(Patience.LIMIT)
         .untilAsserted(
             () -> assertThat(admin.queryForList(effect, String.class)).containsExactly("2 119.50"));
   }

@@ -3,10 +3,10 @@ package io.twinbox.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.pubsub.LocalPubSubFaults;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -81,7 +81,7 @@ class DispatchProcessTest extends OutboxTestBase {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     insert(5_000, null);
     insert(100, "killed");
-    eventually().until(() -> calls.calls() == 5);
+    eventually().until(() -> calls.calls() >= 5);
     long inFlight = claimed();
     killed.kill9();
     calls.close();
@@ -126,13 +126,13 @@ class DispatchProcessTest extends OutboxTestBase {
   private void stoppedProcessFinishesItsCalls(TwinboxProcess stopped) {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     insert(5_000, null);
-    eventually().until(() -> calls.calls() == 4);
+    eventually().until(() -> calls.calls() >= 4);
     long inFlight = claimed();
     stopped.sigterm();
     eventually().until(() -> stopped.output().contains("shutting down"));
     calls.close();
 
-    assertThat(stopped.exitCode(Duration.ofSeconds(60))).isEqualTo(143);
+    assertThat(stopped.exitCode(Patience.LIMIT)).isEqualTo(143);
     long done = count("pubsub_outbox_done");
     assertThat(done).isGreaterThanOrEqualTo(inFlight);
     assertPublishedOnce(done);

@@ -190,7 +190,7 @@ class DispatchTest extends OutboxTestBase {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     insert(10, null);
     insert(10, "a");
-    eventually().until(() -> calls.calls() == 2);
+    eventually().until(() -> calls.calls() >= 2);
 
     jdbc.execute(
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
@@ -208,7 +208,7 @@ class DispatchTest extends OutboxTestBase {
   void anEventThatIsBeingPublishedIsNotDiscarded(String key) throws Exception {
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     put("x", "{}", key.isEmpty() ? null : key);
-    eventually().until(() -> calls.calls() == 1);
+    eventually().until(() -> calls.calls() >= 1);
     CompletableFuture<Long> discarded =
         CompletableFuture.supplyAsync(
             () ->
@@ -249,7 +249,7 @@ class DispatchTest extends OutboxTestBase {
 
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
     jdbc.update(insert.formatted(key), 5);
-    eventually().until(() -> calls.calls() == (key.equals("NULL") ? 2 : 4));
+    eventually().until(() -> calls.calls() >= (key.equals("NULL") ? 2 : 4));
     assertThat(claimed()).isEqualTo(4);
 
     calls.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.twinbox.local.provider.LocalStripe;
+import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -84,7 +85,7 @@ class ShopTest {
         WHERE order_id LIKE 'pm%'
         """;
     await()
-        .atMost(Duration.ofMinutes(1))
+        .atMost(Patience.LIMIT)
         .untilAsserted(
             () ->
                 assertThat(jdbc.queryForList(statuses, String.class))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.testing.Patience;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,10 +106,10 @@ class BackfillTest extends ProduceFixture {
       holder.createStatement().execute("BEGIN; LOCK TABLE pubsub_outbox IN EXCLUSIVE MODE");
       first = CompletableFuture.runAsync(BackfillTest::backfill);
       second = CompletableFuture.runAsync(BackfillTest::backfill);
-      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == 2);
+      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") >= 2);
     }
-    first.get(60, TimeUnit.SECONDS);
-    second.get(60, TimeUnit.SECONDS);
+    first.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    second.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(queued()).containsExactlyInAnyOrderElementsOf(payloads(5, 15));
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -172,6 +173,6 @@ abstract class ProduceFixture {
   }
 
   static ConditionFactory eventually() {
-    return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+    return await().atMost(Patience.LIMIT).pollInterval(Duration.ofMillis(20));
   }
 }

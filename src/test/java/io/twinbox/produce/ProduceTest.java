@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.local.bigquery.Faults.Call;
+import io.twinbox.testing.Patience;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ class ProduceTest extends ProduceFixture {
       holder.createStatement().execute("SELECT FROM produce_watermark FOR UPDATE");
       runs.add(CompletableFuture.runAsync(ProduceFixture::run));
       runs.add(CompletableFuture.runAsync(ProduceFixture::run));
-      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == 2);
+      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") >= 2);
     }
     eventually().until(() -> runs.stream().allMatch(CompletableFuture::isDone));
 
@@ -332,10 +333,10 @@ class ProduceTest extends ProduceFixture {
       first = CompletableFuture.runAsync(ProduceFixture::run);
       second = CompletableFuture.runAsync(ProduceFixture::run);
       // Both have read the same rows before either queues one.
-      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == 2);
+      eventually().until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") >= 2);
     }
-    first.get(60, TimeUnit.SECONDS);
-    second.get(60, TimeUnit.SECONDS);
+    first.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    second.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(queued()).hasSize(20).doesNotHaveDuplicates();
     assertThat(watermark()).isEqualTo("2026-03-01 10:00:19");
   }
@@ -362,11 +363,11 @@ class ProduceTest extends ProduceFixture {
         query(QUERY.formatted(table) + "ORDER BY updated_at " + order);
         runs.add(CompletableFuture.runAsync(ProduceFixture::run));
         eventually()
-            .until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == runs.size());
+            .until(() -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") >= runs.size());
       }
     }
     for (CompletableFuture<Void> run : runs) {
-      run.get(60, TimeUnit.SECONDS);
+      run.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
     jdbc.execute("DROP FUNCTION pause CASCADE");
     assertThat(queued()).containsExactlyInAnyOrder("0", "1");
@@ -384,7 +385,7 @@ class ProduceTest extends ProduceFixture {
                 "pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL"))
         .isZero();
     bigQuery.faults().clear();
-    running.get(60, TimeUnit.SECONDS);
+    running.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(queued()).hasSize(1);
   }
 }

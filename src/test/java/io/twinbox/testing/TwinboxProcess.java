@@ -200,7 +200,7 @@ public final class TwinboxProcess implements AutoCloseable {
   /** {@code kill -9}: no shutdown hook runs. */
   public void kill9() {
     process.destroyForcibly();
-    exitCode(Duration.ofSeconds(10));
+    exitCode(Patience.LIMIT);
   }
 
   /** Sends a signal, such as {@code STOP} to freeze the process and {@code CONT} to resume it. */

@@ -1,7 +1,6 @@
 package io.twinbox.testing;
 
 import static java.util.Map.entry;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PublishRequest;
@@ -22,9 +21,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -165,7 +164,13 @@ public abstract class TwinboxTest {
   }
 
   public static DataSource dataSource(String url) {
-    return new DriverManagerDataSource(url, LocalPostgres.USER, LocalPostgres.PASSWORD);
+    // Otherwise it would have the short timeout that a pod's pool sets for the whole JVM.
+    Properties properties = new Properties();
+    properties.setProperty("loginTimeout", "0");
+    DriverManagerDataSource source =
+        new DriverManagerDataSource(url, LocalPostgres.USER, LocalPostgres.PASSWORD);
+    source.setConnectionProperties(properties);
+    return source;
   }
 
   @AfterEach
@@ -338,9 +343,7 @@ public abstract class TwinboxTest {
   }
 
   protected static ConditionFactory eventually() {
-    return await()
-        .atMost(Duration.ofSeconds(Long.getLong("patience", 180)))
-        .pollInterval(Duration.ofMillis(20));
+    return Patience.eventually();
   }
 
   /** A statement that runs until advisory lock 1 is free. It is slow, but waits for no lock. */

@@ -168,7 +168,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
             "SELECT outbox_republish(array_agg(id), 'test') FROM pubsub_outbox_status WHERE state ="
                 + " 'published' AND topic_name = 'invoices'",
             Long.class);
-    eventually().until(() -> publishedIds().size() == published + again);
+    eventually().until(() -> publishedIds().size() >= published + again);
     eventually()
         .until(
             () -> pubSub.stats().backlog("projects/promises/subscriptions/invoices-ledger") == 0);

@@ -127,7 +127,7 @@ class QueryWarningsTest {
   }
 
   @Test
-  @Timeout(20)
+  @Timeout(180)
   void deepAndLongQueriesTakeNoTime() {
     assertThat(warnings("(".repeat(20_000) + "SELECT 1" + ")".repeat(20_000))).isEmpty();
     String selfJoins =

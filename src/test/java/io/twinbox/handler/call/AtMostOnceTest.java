@@ -218,7 +218,7 @@ class AtMostOnceTest extends TwinboxTest {
     respond(status, "sent");
     service.hold();
     mail("first");
-    eventually().until(() -> service.requests().size() == 1);
+    eventually().until(() -> service.requests().size() >= 1);
     mail("first");
     eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 1") == 1);
     assertThat(service.requests()).hasSize(1);

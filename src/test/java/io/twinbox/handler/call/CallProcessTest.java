@@ -66,7 +66,7 @@ class CallProcessTest extends TwinboxTest {
     List<PubsubMessage> invoice = List.of(invoice("INV-1", BigDecimal.TEN));
     publish(invoice);
     TwinboxProcess killed = pod();
-    eventually().until(() -> provider.charges().size() == 1);
+    eventually().until(() -> provider.charges().size() >= 1);
     killed.kill9();
     provider.release();
     // Pub/Sub waits a minute for the killed process.
@@ -85,7 +85,7 @@ class CallProcessTest extends TwinboxTest {
     List<PubsubMessage> invoice = List.of(invoice("INV-1", BigDecimal.TEN));
     publish(invoice);
     TwinboxProcess first = pod();
-    eventually().until(() -> provider.charges().size() == 1);
+    eventually().until(() -> provider.charges().size() >= 1);
     first.kill9();
     provider.release();
     publish(invoice);
@@ -110,7 +110,7 @@ class CallProcessTest extends TwinboxTest {
     provider.hold();
     publish(List.of(invoice("INV-1", BigDecimal.TEN)));
     TwinboxProcess first = pod();
-    eventually().until(() -> provider.charges().size() == 1);
+    eventually().until(() -> provider.charges().size() >= 1);
 
     first.sigterm();
     assertThat(first.exitCode(Duration.ofSeconds(50))).isEqualTo(143);

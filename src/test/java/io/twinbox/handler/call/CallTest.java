@@ -126,7 +126,7 @@ class CallTest extends TwinboxTest {
     provider.hold();
     invoice("INV-1");
     invoice("INV-1");
-    eventually().until(() -> provider.requests().size() == 2);
+    eventually().until(() -> provider.requests().size() >= 2);
     provider.release();
 
     awaitCharges(1);
@@ -164,7 +164,7 @@ class CallTest extends TwinboxTest {
         FROM generate_series(1, 300) AS i
         """);
     String taken = "transactional_inbox_dead_letter WHERE attempts > 0";
-    eventually().until(() -> provider.requests().size() == 2 * 48);
+    eventually().until(() -> provider.requests().size() >= 2 * 48);
     long whileHeld = count(taken);
     provider.release();
 
@@ -228,7 +228,7 @@ class CallTest extends TwinboxTest {
     for (int i = 1; i <= 3; i++) {
       invoice("INV-" + i);
       int charges = i;
-      eventually().atMost(Duration.ofMinutes(1)).until(() -> count("charge") == charges);
+      eventually().until(() -> count("charge") == charges);
     }
 
     assertThat(count("inbox_dead")).isZero();

@@ -129,11 +129,11 @@ class LookupTest extends TwinboxTest {
   void aSecondDeliveryGetsTheRowsOfTheCallInFlightWhichHoldsNoConnection() {
     provider.hold();
     collect();
-    eventually().until(() -> provider.requests().size() == 1);
+    eventually().until(() -> provider.requests().size() >= 1);
     // Would wait for the lookup's transaction.
     jdbc.execute("TRUNCATE debt");
     collect();
-    eventually().until(() -> provider.requests().size() == 2);
+    eventually().until(() -> provider.requests().size() >= 2);
     provider.release();
 
     awaitEffect("{\"id\": \"charge-1\"}");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
+import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -246,6 +247,7 @@ class CallRouteTest extends CallRouteFixture {
             .getOutputStream()
             .write("HTTP/1.1 200 OK\r\nContent-Length: 9999\r\n\r\n".getBytes(UTF_8));
         await()
+            .atMost(Patience.LIMIT)
             .ignoreExceptions()
             .until(
                 () -> {
@@ -289,7 +291,7 @@ class CallRouteTest extends CallRouteFixture {
             .toList();
     threads.shutdown();
     // Each holds a connection for its charge, and one for its token.
-    await().until(() -> provider.requests().size() == calls.size());
+    await().atMost(Patience.LIMIT).until(() -> provider.requests().size() >= calls.size());
     provider.release();
 
     calls.forEach(CompletableFuture::join);

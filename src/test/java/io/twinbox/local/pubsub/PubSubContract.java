@@ -25,6 +25,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.twinbox.testing.Patience;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -222,7 +223,7 @@ abstract class PubSubContract {
   }
 
   static ConditionFactory eventually() {
-    return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
+    return await().atMost(Patience.LIMIT).pollInterval(Duration.ofMillis(10));
   }
 
   /** An open stream of the subscription, without a client that acknowledges or reconnects. */

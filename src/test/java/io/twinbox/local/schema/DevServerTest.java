@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.twinbox.command.test.TopicTests;
 import io.twinbox.local.LocalPostgres;
+import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +148,7 @@ class DevServerTest extends ProjectWithSchema {
     String sleeping = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
     try {
       await()
-          .atMost(Duration.ofMinutes(1))
+          .atMost(Patience.LIMIT)
           .until(() -> !admin.queryForList("SELECT " + sleeping).isEmpty());
     } finally {
       (isKilled ? test.destroyForcibly() : stop(test)).waitFor();
@@ -167,7 +167,7 @@ class DevServerTest extends ProjectWithSchema {
     try {
       Path log = project.resolve("run.log");
       await()
-          .atMost(Duration.ofMinutes(2))
+          .atMost(Patience.LIMIT)
           .failFast(() -> assertThat(run.isAlive()).as(Files.readString(log)).isTrue())
           .untilAsserted(() -> assertThat(log).content().contains("Console"));
       assertThat(twinbox("sql", "SELECT current_database(), count(*) FROM line").waitFor())
@@ -202,7 +202,7 @@ class DevServerTest extends ProjectWithSchema {
 
   private static void awaitRuns(int count) {
     String runs = "SELECT FROM pg_stat_activity WHERE application_name LIKE 'twinbox_throwaway%'";
-    await().until(() -> admin.queryForList(runs).size() == count);
+    Patience.eventually().until(() -> admin.queryForList(runs).size() == count);
   }
 
   @Test

@@ -1,0 +1,20 @@
+package io.twinbox.testing;
+
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * How long a test waits before it fails. The limit only ends a hang, so it suits a busy machine.
+ */
+public final class Patience {
+
+  public static final Duration LIMIT = Duration.ofSeconds(Long.getLong("patience", 180));
+
+  private Patience() {}
+
+  public static ConditionFactory eventually() {
+    return await().atMost(LIMIT).pollInterval(Duration.ofMillis(20));
+  }
+}
