@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.pubsub.v1.PubsubMessage;
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.twinbox.database.Pause;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.sql.Connection;
@@ -22,12 +23,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.DataAccessException;
 
 /** What consume guarantees, with two pods that read one subscription during all tests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
 abstract class ConsumeSpec extends TwinboxTest {
 
   /** Posts a message's text to {@code effect}, then does what {@code script} says for it. */
@@ -155,13 +161,28 @@ abstract class ConsumeSpec extends TwinboxTest {
     super.stopEverything();
   }
 
+  /** An attempt that the last test has left running must not take effect during this one. */
   @BeforeEach
   void empty() {
     awaitBacklog();
+    jdbc.execute("SELECT twinbox_pause('consume', 'ledger', 'between tests')");
+    eventually()
+        .until(() -> refreshPause() && count("twinbox_pause_status WHERE confirmed = 2") == 1);
     jdbc.execute(
         "DELETE FROM transactional_inbox_dead_letter; DELETE FROM transactional_inbox_call;"
             + " DELETE FROM transactional_inbox; DELETE FROM script; DELETE FROM effect");
-    pubSub.faults().clear();
+    jdbc.execute("SELECT twinbox_resume('consume', 'ledger', 'between tests')");
+    eventually().until(this::refreshPause);
+  }
+
+  /** Returns false if a pod could not read it, as just after an outage. */
+  private boolean refreshPause() {
+    try {
+      running().forEach(pod -> pod.getBean("consumePause", Pause.class).refresh());
+      return true;
+    } catch (DataAccessException e) {
+      return false;
+    }
   }
 
   static Map<String, String> key(String key) {
@@ -191,7 +212,9 @@ abstract class ConsumeSpec extends TwinboxTest {
     return holder;
   }
 
+  /** Runs last, because duplicates may still be on their way when it ends. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void aMessageTakesEffectOnceHoweverOftenItIsDelivered() {
     pubSub.faults().redeliverAcknowledged(0.5, 7);
     pubSub.faults().deliverTwice(0.5, 11);
@@ -255,17 +278,15 @@ abstract class ConsumeSpec extends TwinboxTest {
           eventually().until(() -> jdbc.queryForObject(longest, Timestamp.class), Objects::nonNull);
       eventually().until(() -> count("pg_stat_activity WHERE query_start = '" + began + "'") == 0);
       other.commit();
-    } finally {
-      // Otherwise they would take effect during the next test.
-      eventually()
-          .until(
-              () -> {
-                jdbc.execute(
-                    "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
-                return count("transactional_inbox_dead_letter") == 0;
-              });
     }
 
+    eventually()
+        .until(
+            () -> {
+              jdbc.execute(
+                  "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE attempts = 0");
+              return count("transactional_inbox_dead_letter") == 0;
+            });
     assertThat(count("effect")).isEqualTo(180);
     assertThat(count("customer WHERE events = 80")).isOne();
   }
@@ -316,10 +337,23 @@ abstract class ConsumeSpec extends TwinboxTest {
   void laterMessagesOfAnOrderingKeyWaitForOneThatFails() {
     failing("issued", "P0001", 2);
     failing("busy", "ended", 1);
+    jdbc.execute(
+        """
+        CREATE FUNCTION postpone() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN
+          new.due_at := now() + interval '1 hour';
+          RETURN new;
+        END $$;
+        CREATE TRIGGER postpone BEFORE INSERT ON transactional_inbox_dead_letter
+          FOR EACH ROW WHEN (new.idempotency_key = 'issued') EXECUTE FUNCTION postpone();
+        """);
     publishInOrder("C", "issued", "paid", "busy", "closed");
-    eventually().until(() -> count("inbox_failing") == 1);
+    eventually().until(() -> count("inbox_failing WHERE key = 'issued'") == 1);
     publishInOrder("D", "other key");
     publishInOrder("", "no key");
+    eventually().until(() -> count("effect") >= 2 && backlog() == 0);
+    jdbc.execute(
+        "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE idempotency_key = 'issued'");
 
     eventually().until(() -> count("effect") == 6 && backlog() == 0);
     assertThat(effectsInOrder())
@@ -438,7 +472,7 @@ abstract class ConsumeSpec extends TwinboxTest {
   void aMessageWhoseCommitIsRefusedBecomesADeadLetter() {
     publish("refused", key("k"));
 
-    eventually().until(() -> count("transactional_inbox_dead_letter WHERE attempts = 3") == 1);
+    eventually().until(() -> count("inbox_dead WHERE attempts = 3") == 1);
     assertThat(count("transactional_inbox") + count("effect")).isZero();
   }
 
