@@ -221,10 +221,9 @@ class PauseTest extends CommandTestBase {
     IntStream.range(0, 50).forEach(i -> put("event " + i, "{}", "key " + i % 5));
     eventually().until(() -> pubSub.stats().deliveries() >= 50);
 
-    // More than twice the longest lease.
-    eventually()
-        .during(Duration.ofSeconds(130))
-        .until(() -> pubSub.stats().deliveries() == 50 && effects().isEmpty());
+    // Once on receipt, and then shortly before each lease would end.
+    eventually().until(() -> pubSub.stats().extendedLeases() >= 4 * 50);
+    assertThat(effects()).isEmpty();
     repair("resume");
     eventually().until(() -> effects().size() == 50 && backlog() == 0);
     assertThat(pubSub.stats().deliveries()).isEqualTo(50);

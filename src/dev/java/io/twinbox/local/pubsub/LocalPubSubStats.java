@@ -14,6 +14,7 @@ public final class LocalPubSubStats {
 
   private final LongAdder delivered = new LongAdder();
   private final LongAdder nacked = new LongAdder();
+  private final LongAdder extended = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final Map<String, ArrayDeque<PubsubMessage>> lastMessages = new HashMap<>();
   private final ToIntFunction<String> backlog;
@@ -43,6 +44,11 @@ public final class LocalPubSubStats {
     return nacked.sum();
   }
 
+  /** How often subscribers have asked for more time for a message. */
+  public long extendedLeases() {
+    return extended.sum();
+  }
+
   /** Ack deadlines that have expired. */
   public long expiredLeases() {
     return expired.sum();
@@ -65,6 +71,10 @@ public final class LocalPubSubStats {
 
   void nacked() {
     nacked.increment();
+  }
+
+  void extended() {
+    extended.increment();
   }
 
   void expired() {

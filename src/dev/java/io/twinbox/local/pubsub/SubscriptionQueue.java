@@ -127,6 +127,7 @@ final class SubscriptionQueue {
     for (String ackId : ackIds) {
       Entry entry = leases.get(ackId);
       if (entry != null && seconds > 0) {
+        stats.extended();
         entry.deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
       } else if (entry != null) {
         stats.nacked();

@@ -8,10 +8,7 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Map;
-import java.util.Random;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
-/** What {@link PaceTest} shows on its own clock, with a running consumer and a backlog. */
+/**
+ * What {@link PaceTest} cannot show: how the pace affects stored messages, also after a restart.
+ */
 @Tag("long")
 class ProviderPaceTest extends TwinboxTest {
 
@@ -52,55 +51,9 @@ class ProviderPaceTest extends TwinboxTest {
             .toList());
   }
 
-  private void awaitCharges(int charges, String what) {
-    long start = System.nanoTime();
-    eventually().until(() -> count("charge") == charges);
-    System.out.printf(
-        "%s: %,d charges after %.1f s and %,d requests%n",
-        what, charges, (System.nanoTime() - start) / 1e9, provider.requests().size());
+  private void awaitCharges(int charges) {
+    eventually().until(() -> count("charge") >= charges);
     assertThat(provider.charges()).hasSize(charges);
-  }
-
-  @Test
-  void aRateLimitIsFoundWithFewRefusals() {
-    Map<Long, Integer> perSecond = new ConcurrentHashMap<>();
-    provider.answerWith(
-        request ->
-            perSecond.merge(Instant.now().getEpochSecond(), 1, Integer::sum) > 25
-                ? new Answer(429, "")
-                : null);
-    consume("secret");
-    invoices("INV-", 1_000, "");
-
-    awaitCharges(1_000, "25 per second");
-    assertThat(provider.requests()).hasSizeLessThan(1_400);
-  }
-
-  @Test
-  void messagesThatAlwaysGet429HoldUpNoOthers() {
-    provider.answerWith(request -> request.key().startsWith("BAD") ? new Answer(429, "") : null);
-    consume("secret");
-    invoices("BAD-", 6, "");
-    eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 2") == 6);
-    invoices("INV-", 100, "");
-
-    awaitCharges(100, "Beside six that get 429");
-  }
-
-  @Test
-  void someErrorsDoNotKeepTheRateLowAfterALimit() {
-    Random random = new Random(1);
-    provider.answerWith(
-        request ->
-            provider.requests().size() == 1
-                ? new Answer(429, "")
-                : random.nextInt(50) == 0 ? new Answer(503, "") : null);
-    consume("secret");
-    invoices("FIRST-", 1, "");
-    eventually().until(() -> count("charge") == 1);
-    invoices("INV-", 1_000, "");
-
-    awaitCharges(1_001, "One 429, and 2 % of 503");
   }
 
   @Test
@@ -131,7 +84,7 @@ class ProviderPaceTest extends TwinboxTest {
 
     consume("secret");
 
-    awaitCharges(500, "After a restart");
+    awaitCharges(500);
   }
 
   @Test
@@ -141,11 +94,11 @@ class ProviderPaceTest extends TwinboxTest {
     invoices("BAD-", 3_000, "stuck");
     invoices("INV-", 1, "other");
 
-    awaitCharges(1, "Another key");
+    awaitCharges(1);
     assertThat(count("inbox_message")).isLessThan(3_000);
     eventually().until(() -> count("inbox_message") == 3_000);
     provider.answerWith(request -> null);
     jdbc.execute("SELECT inbox_replay(ARRAY[min(id)], 'test') FROM inbox_message");
-    awaitCharges(3_001, "Catching up");
+    awaitCharges(3_001);
   }
 }
