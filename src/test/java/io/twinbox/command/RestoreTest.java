@@ -1,7 +1,9 @@
 package io.twinbox.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -34,7 +36,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Follows the steps in docs/restore.md, with their commands, {@code pg_dump} and {@code
  * pg_restore}. An event's payload is its customer, who is its ordering key, and a number.
  */
-@Tag("long")
 class RestoreTest extends CommandTestBase {
 
   private static final String CONSUMER = "The consumer's database";
@@ -92,6 +93,7 @@ class RestoreTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {48, 0})
+  @Tag("long")
   void theConsumersDatabase(int hoursLater) throws Exception {
     startWithInboxIn(createDatabase());
     emitAndApply(1, 2);
@@ -118,6 +120,7 @@ class RestoreTest extends CommandTestBase {
   }
 
   @Test
+  @Tag("slow")
   void theOutboxsDatabase() throws Exception {
     startWithInboxIn(createDatabase());
     emitAndApply(1, 2);
@@ -158,6 +161,7 @@ class RestoreTest extends CommandTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aDatabaseThatHoldsBoth() throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1, 2);
@@ -403,10 +407,14 @@ class RestoreTest extends CommandTestBase {
                 "--username=" + LocalPostgres.USER,
                 "--dbname=" + url.replace("jdbc:", "")));
     command.addAll(List.of(arguments));
-    ProcessBuilder process = new ProcessBuilder(command).inheritIO();
+    ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true);
+    process.environment().put("LC_ALL", "C");
     process.environment().put("PGPASSWORD", LocalPostgres.PASSWORD);
     try {
-      assertThat(process.start().waitFor()).as(tool).isZero();
+      Process running = process.start();
+      String output = new String(running.getInputStream().readAllBytes(), UTF_8);
+      assumeFalse(output.contains("server version mismatch"), output);
+      assertThat(running.waitFor()).as(output).isZero();
     } catch (IOException e) {
       abort(tool + " is not installed");
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The largest messages that Pub/Sub allows, in processes that exit when their heap is full. */
-@Tag("long")
 class LargeMessagesTest extends TwinboxTest {
 
   private static final String SMALL_OBJECTS = "[" + "{\"a\":1},".repeat(1_125_000) + "1]";
@@ -42,20 +41,34 @@ class LargeMessagesTest extends TwinboxTest {
     IntStream.range(0, count).forEach(i -> publish(payload, Map.of("outbox_id", name + i)));
   }
 
+  /** The heap has room to parse only one of the dense ones at a time. */
   @Test
+  @Tag("slow")
   void aBacklogIsAppliedWithinThePodsHeap() {
-    publish("dense", 4, SMALL_OBJECTS);
-    publish("lines", 8, "[" + "{\"sku\": \"A-12345\", \"price\": 19.99},".repeat(250_000) + "1]");
+    applyBacklog(2, 1);
+  }
+
+  @Test
+  @Tag("long")
+  void aBacklogOfAHundredMegabytesIsAppliedWithinThePodsHeap() {
+    applyBacklog(4, 8);
+  }
+
+  private void applyBacklog(int dense, int lines) {
+    publish("dense", dense, SMALL_OBJECTS);
+    publish(
+        "lines", lines, "[" + "{\"sku\": \"A-12345\", \"price\": 19.99},".repeat(250_000) + "1]");
     publish("small", 20, "[1]");
 
     try (TwinboxProcess pod = pod(384)) {
       eventually()
           .failFast(() -> assertThat(pod.output()).doesNotContain("java.lang.OutOfMemory"))
-          .until(() -> count("effect") == 32 && backlog() == 0);
+          .until(() -> count("effect") == dense + lines + 20 && backlog() == 0);
     }
   }
 
   @Test
+  @Tag("long")
   void aMessageThatCannotBeParsedWithinTheHeapIsADeadLetter() {
     publish("dense", 1, SMALL_OBJECTS);
     publish("small", 20, "[1]");
@@ -68,6 +81,7 @@ class LargeMessagesTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void aLargeMessageCrashesOnlyOneProcess() {
     publish("dense", 1, SMALL_OBJECTS);
 

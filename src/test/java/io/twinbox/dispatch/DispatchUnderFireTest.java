@@ -10,21 +10,31 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three dispatchers that are killed at random, with a Pub/Sub and a database that fail. */
-@Tag("long")
+/** Dispatchers that are killed at random, with a Pub/Sub and a database that fail. */
 class DispatchUnderFireTest extends OutboxTestBase {
 
   @Test
+  @Tag("slow")
   void everyEventIsPublishedInTheOrderOfItsKeyDespiteCrashes() {
+    publishUnderFire(2, 2);
+  }
+
+  @Test
+  @Tag("long")
+  void theOrderOutlastsTenCrashesOfThreeDispatchers() {
+    publishUnderFire(3, 10);
+  }
+
+  private void publishUnderFire(int dispatchers, int crashes) {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     List<TwinboxProcess> processes = new ArrayList<>();
     try {
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < dispatchers; i++) {
         processes.add(dispatcher("under-fire"));
       }
       processes.forEach(TwinboxProcess::ready);
-      for (int round = 1; round <= 10; round++) {
+      for (int round = 1; round <= crashes; round++) {
         for (int i = 0; i < 10; i++) {
           jdbc.queryForList(
               "SELECT outbox_put('orders', 'x', ordering_key => CASE WHEN i % 2 = 0 THEN 'key ' ||"
@@ -47,8 +57,8 @@ class DispatchUnderFireTest extends OutboxTestBase {
       processes.forEach(TwinboxProcess::close);
     }
 
-    assertThat(publications()).as("seed " + seed).hasSize(6_000);
-    assertThat(count("pubsub_outbox_status WHERE state = 'published'")).isEqualTo(6_000);
+    assertThat(publications()).as("seed " + seed).hasSize(600 * crashes);
+    assertThat(count("pubsub_outbox_status WHERE state = 'published'")).isEqualTo(600 * crashes);
     assertOrderedWithinKeys();
     System.out.printf(
         "%d events were published more than once%n",

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.springframework.core.io.UrlResource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
@@ -136,9 +137,22 @@ class BillingExampleTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  @Tag("long")
+  @EnumSource(names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
+  @Tag("slow")
   void theReadmeSaysWhatCatchesAMistakeFirst(BillingMistake mistake) throws IOException {
+    assertRowInReadme(mistake);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = Mode.EXCLUDE,
+      names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
+  @Tag("long")
+  void theReadmeIsRightAboutTheOtherMistakes(BillingMistake mistake) throws IOException {
+    assertRowInReadme(mistake);
+  }
+
+  private void assertRowInReadme(BillingMistake mistake) throws IOException {
     mistake.makeIn(project);
     String row = "| %s | %s |".formatted(mistake.description, firstToObject());
     assertThat(README).content(UTF_8).as("%s", output).contains(row);

@@ -351,7 +351,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     List<CompletableFuture<?>> busy = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       int service = i;
-      busy.add(CompletableFuture.supplyAsync(() -> emit(service)));
+      busy.add(CompletableFuture.supplyAsync(() -> emit(service, "")));
       busy.add(CompletableFuture.runAsync(this::lockAsDispatchDoes));
     }
     eventually().until(() -> count("pubsub_outbox") > before + 100);
@@ -379,13 +379,22 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("long")
   void servicesAndOldPodsGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
+    upgradeTheFirstVersion(3, "; SELECT pg_sleep(0.02)");
+  }
+
+  @Test
+  @Tag("long")
+  void servicesAtFullSpeedGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
+    upgradeTheFirstVersion(6, "");
+  }
+
+  private void upgradeTheFirstVersion(int writers, String otherWork) throws Exception {
     restore("24832b8");
     long before = count("pubsub_outbox");
     List<CompletableFuture<Integer>> services =
-        IntStream.range(0, 6)
-            .mapToObj(service -> CompletableFuture.supplyAsync(() -> emit(service)))
+        IntStream.range(0, writers)
+            .mapToObj(service -> CompletableFuture.supplyAsync(() -> emit(service, otherWork)))
             .toList();
     eventually().until(() -> count("pubsub_outbox") > before + 100);
 
@@ -416,7 +425,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   /** One connection for each service, as in a pool. Any error fails the test. */
-  private int emit(int service) {
+  private int emit(int service, String otherWork) {
     String sql =
         switch (service % 3) {
           case 0 -> "SELECT outbox_put('invoices', ?, source => 'during 0')";
@@ -429,7 +438,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
         };
     int emitted = 0;
     try (Connection connection = jdbc.getDataSource().getConnection();
-        var statement = connection.prepareStatement(sql)) {
+        var statement = connection.prepareStatement(sql + otherWork)) {
       while (!upgraded.get()) {
         statement.setString(1, "x");
         statement.execute();

@@ -33,8 +33,9 @@ import org.springframework.util.FileSystemUtils;
  * Processes of a released version and of this one work side by side, during a rollout and a
  * rollback.
  */
-@Tag("long")
 class RollingUpgradeTest extends TwinboxTest {
+
+  private static final String LAST_RELEASE = "727d1fb";
 
   private static Path jar(String commit) throws Exception {
     Path source = Path.of("target/released", commit);
@@ -45,7 +46,7 @@ class RollingUpgradeTest extends TwinboxTest {
               && run("git", "-C", source.toString(), "checkout", "-q", commit),
           "git does not have the released version here");
       assumeTrue(
-          run("mvn", "-q", "--batch-mode", "-f", source.toString(), "-DskipTests", "package"),
+          run("mvn", "-q", "--batch-mode", "-f", source.toString(), "-Dmaven.test.skip", "package"),
           "The released version cannot be built here");
     }
     return jar;
@@ -58,10 +59,15 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   private static boolean run(String... command) throws Exception {
-    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
+    Process process = builder.start();
+    process.getInputStream().transferTo(System.out);
+    return process.waitFor() == 0;
   }
 
   @Test
+  @Tag("long")
   void eachEventTakesEffectOnceWhileVersionsChangeInBothDirections() throws Exception {
     Path jar = jar("aaee968");
     useEmptyDatabase("rolling");
@@ -116,12 +122,23 @@ class RollingUpgradeTest extends TwinboxTest {
             IntStream.range(0, emitted).mapToObj(RollingUpgradeTest::event).toList());
   }
 
+  @Test
+  @Tag("slow")
+  void eachEventIsChargedOnceAndInOrderBesideTheLastRelease() throws Exception {
+    rollOutAndBack(LAST_RELEASE, 50);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc"})
+  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", LAST_RELEASE})
+  @Tag("long")
   void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
       throws Exception {
+    rollOutAndBack(version, 300);
+  }
+
+  private void rollOutAndBack(String version, int chargesPerStep) throws Exception {
     Path jar = jar(version);
-    useEmptyDatabase("rolling_" + version);
+    useEmptyDatabase("rolling_%s_%d".formatted(version, chargesPerStep));
     FileSystemUtils.copyRecursively(
         Path.of("src/test/resources/released/0571087-charges"), topicDir);
     jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
@@ -139,19 +156,16 @@ class RollingUpgradeTest extends TwinboxTest {
       Process released = released(jar, calls);
       CompletableFuture<Integer> service = CompletableFuture.supplyAsync(() -> emitInvoices(done));
       try {
-        awaitNewCharges();
-        try (TwinboxProcess current =
-            configure(TwinboxProcess.classes("current"), "dispatch,consume").with(calls).start()) {
-          current.ready();
-          awaitNewCharges();
-          stop(released);
-          awaitNewCharges();
-          released = released(jar, calls);
-          awaitNewCharges();
-          current.sigterm();
-          current.exitCode(Duration.ofMinutes(3));
-        }
-        awaitNewCharges();
+        awaitNewCharges(chargesPerStep);
+        ConfigurableApplicationContext current =
+            start("dispatch,consume", "provider.url=" + provider.url(), "provider.key=secret");
+        awaitNewCharges(chargesPerStep);
+        stop(released);
+        awaitNewCharges(chargesPerStep);
+        released = released(jar, calls);
+        awaitNewCharges(chargesPerStep);
+        stop(current);
+        awaitNewCharges(chargesPerStep);
       } finally {
         done.set(true);
       }
@@ -177,6 +191,7 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("long")
   void neitherVersionRepeatsTheOthersOpenCallWithOtherValues() throws Exception {
     Path jar = jar("55a1fdc");
     useEmptyDatabase("rolling_lookups");
@@ -242,9 +257,9 @@ class RollingUpgradeTest extends TwinboxTest {
     return emitted;
   }
 
-  private void awaitNewCharges() {
+  private void awaitNewCharges(int charges) {
     long before = count("charge");
-    eventually().until(() -> count("charge") > before + 300);
+    eventually().until(() -> count("charge") > before + charges);
   }
 
   private static String event(int number) {
@@ -292,6 +307,7 @@ class RollingUpgradeTest extends TwinboxTest {
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-jar",
                 jar.toString())
             .redirectErrorStream(true)

@@ -1,0 +1,34 @@
+package io.twinbox.testing;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The tables of docs/guarantees.md. */
+public final class Guarantees {
+
+  /**
+   * @param tests each as {@code Class.method}
+   */
+  public record Row(String text, List<String> tests) {}
+
+  private static final Pattern TEST = Pattern.compile("`(\\w+\\.\\w+)`");
+
+  private Guarantees() {}
+
+  public static List<Row> rows() throws IOException {
+    return Files.readAllLines(Path.of("docs/guarantees.md")).stream()
+        .filter(line -> line.startsWith("|") && !line.matches("\\| (Guarantee|---) \\|.*"))
+        .map(Guarantees::row)
+        .toList();
+  }
+
+  private static Row row(String line) {
+    int tests = line.lastIndexOf(" | ");
+    return new Row(
+        line.substring(2, tests),
+        TEST.matcher(line.substring(tests)).results().map(test -> test.group(1)).toList());
+  }
+}

@@ -1,0 +1,43 @@
+package io.twinbox.testing;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * In CI, fails the test of a guarantee if an assumption would skip it, as when a program is
+ * missing. JUnit finds this class by itself.
+ */
+public final class GuaranteesAreNotSkipped implements AfterEachCallback, AfterAllCallback {
+
+  @Override
+  public void afterEach(ExtensionContext context) throws IOException {
+    failIfSkipped(context, context.getRequiredTestMethod());
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) throws IOException {
+    for (Class<?> type = context.getRequiredTestClass();
+        type != null;
+        type = type.getSuperclass()) {
+      for (Method method : type.getDeclaredMethods()) {
+        failIfSkipped(context, method);
+      }
+    }
+  }
+
+  private static void failIfSkipped(ExtensionContext context, Method method) throws IOException {
+    if ("true".equals(System.getenv("CI"))
+        && context.getExecutionException().orElse(null) instanceof TestAbortedException skipped) {
+      String test = method.getDeclaringClass().getSimpleName() + "." + method.getName();
+      if (Guarantees.rows().stream().anyMatch(row -> row.tests().contains(test))) {
+        throw new AssertionError(
+            "CI must run %s, because it shows a guarantee: %s"
+                .formatted(test, skipped.getMessage()));
+      }
+    }
+  }
+}
