@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.TwinboxApplication;
+import io.twinbox.database.SqlResources;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine;
 
 /** Runs commands in this JVM, on the test's database and topic folder. */
@@ -69,5 +71,20 @@ abstract class CommandTestBase extends TwinboxTest {
   String repair(String command) {
     assertThat(commit(command)).as("%s", err).isZero();
     return out.toString().replaceAll(" +", " ");
+  }
+
+  /** Some columns of each row of a metric. */
+  List<String> metric(String file, String... columns) {
+    return new NamedParameterJdbcTemplate(jdbc)
+            .queryForList(
+                SqlResources.read("sql/metrics/%s.sql".formatted(file)),
+                Map.of("topic", TOPIC, "consumer", "ledger"))
+            .stream()
+            .map(
+                row ->
+                    Stream.of(columns)
+                        .map(name -> String.valueOf(row.get(name)))
+                        .collect(Collectors.joining(" ")))
+            .toList();
   }
 }

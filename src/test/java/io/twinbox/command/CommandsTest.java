@@ -35,6 +35,25 @@ class CommandsTest extends CommandTestBase {
   }
 
   @Test
+  void aRepairHasTheIsolationLevelOfTheHandlers() throws IOException {
+    String database = jdbc.queryForObject("SELECT current_database()", String.class);
+    jdbc.execute(
+        "ALTER DATABASE " + database + " SET default_transaction_isolation = 'repeatable read'");
+    topicFile(
+        "level.operation.sql",
+        "-- Shows it.\nSELECT current_setting('transaction_isolation') AS level");
+
+    assertThat(run("level")).isZero();
+    assertThat(out.toString()).contains("read committed");
+
+    topicFile(
+        "topic.properties",
+        "spring.datasource.hikari.transaction-isolation=TRANSACTION_SERIALIZABLE");
+    assertThat(run("level")).isZero();
+    assertThat(out.toString()).contains("serializable");
+  }
+
+  @Test
   void onlyAnAssignedKeyCanBeCorrected() {
     jdbc.execute(
         """

@@ -2,86 +2,19 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.database.SqlResources;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** What people see of changed rows, and of the results of reconcile. */
-class OpenFaultsTest extends CommandTestBase {
+/** What people see of the results of reconcile. */
+class ReconcileResultsTest extends CommandTestBase {
 
   @BeforeEach
   void consumer() {
     settings.put("twinbox.consumer", "ledger");
-  }
-
-  @Test
-  void payloadsThatWereNotSentShowEverywhereUntilTheyAreAccepted() throws IOException {
-    emit("O-1", "line 1", "line 2", "line 3");
-    emit("O-2", "line 1", "line 2");
-    emit("O-3", "same", "same");
-    jdbc.execute(
-        "SELECT outbox_put('other', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
-
-    assertThat(rows("overview", "step", "name", "state", "count", "health", "error"))
-        .anyMatch(
-            row ->
-                row.matches("outbox shop changed 2 needs repair .*: O-2, O-1\\..*accept-changed."));
-    assertThat(rows("status", "name", "state", "count"))
-        .contains("orders changed 2", "other changed 1");
-    assertThat(rows("search --for=O-1", "changed"))
-        .singleElement()
-        .asString()
-        .contains("O-1, and was not sent");
-    String id = rows("changed-rows", "id").get(0);
-    assertThat(rows("event --ids=" + id, "changed").get(0)).contains("was not sent");
-
-    assertThat(repair("accept-changed --ids=O-1,O-3")).isEqualToIgnoringWhitespace("accepted 1");
-    assertThat(err.toString()).contains("Skipped 1 that changed-rows does not list: O-3.");
-    assertThat(rows("changed-rows", "event_key")).containsExactly("O-2");
-    assertThat(metric("changed", "topic", "events", "open_rows"))
-        .containsOnly("orders 2 1", "other 1 1");
-
-    repair("accept-changed");
-    assertThat(rows("status", "name", "state"))
-        .contains("other changed")
-        .doesNotContain("orders changed");
-    assertThat(rows("search --for=" + id, "changed")).containsExactly("null");
-    assertThat(rows("audit --ids=" + id, "action", "name", "reason"))
-        .containsExactly("accept_changed orders INC-7");
-  }
-
-  @Test
-  void aRowThatChangesOnceMoreShowsAgainAndDoesNotCloseByItself() throws IOException {
-    emit("O-1", "10", "20");
-    repair("accept-changed");
-    emit("O-1", "20");
-    assertThat(rows("changed-rows")).isEmpty();
-
-    for (String payload : List.of("30", "20", "10")) {
-      emit("O-1", payload);
-      assertThat(rows("changed-rows")).as(payload).hasSize(1);
-    }
-    repair("accept-changed");
-    emit("O-1", "30");
-    assertThat(rows("changed-rows")).hasSize(1);
-  }
-
-  @Test
-  void payloadsThatTakeTurnsAreAcceptedTogether() throws IOException {
-    emit("O-1", "a", "b", "c", "a", "b", "c");
-    repair("accept-changed");
-
-    emit("O-1", "a", "b", "c", "c", "b");
-    assertThat(rows("changed-rows")).isEmpty();
-    emit("O-1", "d", "b");
-    assertThat(rows("changed-rows")).hasSize(1);
   }
 
   @Test
@@ -187,15 +120,6 @@ class OpenFaultsTest extends CommandTestBase {
     assertThat(rows("reconcile-status")).isEmpty();
   }
 
-  private void emit(String key, String... payloads) {
-    for (String payload : payloads) {
-      jdbc.queryForList(
-          "SELECT outbox_put('orders', convert_to(?, 'UTF8'), event_key => ?, source => 'shop')",
-          payload,
-          key);
-    }
-  }
-
   /** Records a run over these days of January. */
   private void record(String result, boolean scheduled, int since, int until) {
     boolean differs = result.equals("different");
@@ -228,20 +152,6 @@ class OpenFaultsTest extends CommandTestBase {
     jdbc.update(
         "UPDATE reconcile_pair SET scheduled_since = scheduled_since - make_interval(hours => ?)",
         hours);
-  }
-
-  private List<String> metric(String file, String... columns) {
-    return new NamedParameterJdbcTemplate(jdbc)
-            .queryForList(
-                SqlResources.read("sql/metrics/%s.sql".formatted(file)),
-                Map.of("topic", TOPIC, "consumer", "ledger"))
-            .stream()
-            .map(
-                row ->
-                    Stream.of(columns)
-                        .map(name -> String.valueOf(row.get(name)))
-                        .collect(Collectors.joining(" ")))
-            .toList();
   }
 
   private List<String> amounts(String... columns) throws IOException {

@@ -13,8 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The commands in an incident: 3 old dead letters, and 200 of a bad deploy that hold back 108. */
-class OnCallTest extends CommandTestBase {
+/**
+ * The commands that find and repair stuck events: 3 old dead letters, and 200 of a bad deploy that
+ * hold back 108.
+ */
+class StuckEventsTest extends CommandTestBase {
 
   @BeforeEach
   void incident() {
