@@ -31,14 +31,15 @@ BEGIN
   END;
 END $$;
 
--- Minutes pass in seconds: a failed message is due within 2 seconds, and one whose process has died within 15.
+-- Minutes pass in seconds: a failed message is due within 2 seconds, and any other within 15. An attempt keeps its minute, because on
+-- a busy machine it could outlast less, and would be taken for a crash.
 CREATE FUNCTION hurry() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   new.due_at := least(new.due_at, now() + CASE WHEN new.last_dead_at = now() THEN interval '2 s' ELSE interval '15 s' END);
   RETURN new;
 END $$;
 CREATE TRIGGER hurry BEFORE UPDATE OF due_at ON transactional_inbox_dead_letter
-  FOR EACH ROW WHEN (new.due_at < 'infinity') EXECUTE FUNCTION hurry();
+  FOR EACH ROW WHEN (new.due_at < 'infinity' AND new.attempts <= old.attempts) EXECUTE FUNCTION hurry();
 
 -- Explains a dead letter that the checker does not expect.
 CREATE TABLE attempt (at timestamptz DEFAULT clock_timestamp(), key text, attempts int, failures int, reason text);

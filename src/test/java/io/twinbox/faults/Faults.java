@@ -247,17 +247,33 @@ abstract class Faults extends TwinboxTest {
     jdbc.update("DELETE FROM twinbox_process WHERE process LIKE ?", pods.get(pod).pid() + "@%");
     // Pub/Sub would wait a minute.
     pubSub.expireLeases();
+    int sent = events.count();
+    shortenAttempts(sent);
     return new Fault(
         "KILL of pod " + pod,
         false,
         NOTHING,
         () -> {
           pubSub.expireLeases();
+          shortenAttempts(sent);
           // A short run would end before it has started.
           if (!pods.get(pod).isAlive() && pods.size() > 1) {
             pods.set(pod, process());
           }
         });
+  }
+
+  /** Has the trigger hurry make the first events due soon, which a killed pod may have taken. */
+  private void shortenAttempts(int firstEvents) {
+    jdbc.update(
+        """
+        UPDATE transactional_inbox_dead_letter
+        SET due_at = due_at
+        WHERE id IN (SELECT id FROM transactional_inbox_dead_letter
+                     WHERE CAST(idempotency_key AS int) < ? AND due_at > now() + interval '15 s'
+                     FOR UPDATE SKIP LOCKED)
+        """,
+        firstEvents);
   }
 
   /** It keeps its stream, its locks and its calls, and goes on with them afterwards. */
