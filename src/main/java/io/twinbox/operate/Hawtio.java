@@ -52,7 +52,8 @@ class Hawtio {
   /** A port of its own does not get the customizers of the other. */
   @Bean
   @SuppressWarnings("UnnecessaryMethodReference") // Otherwise there would be two PersonalLogins.
-  static WebServerFactoryCustomizer<TomcatServletWebServerFactory> sessions(PersonalLogin login) {
+  static WebServerFactoryCustomizer<TomcatServletWebServerFactory> loginSessions(
+      PersonalLogin login) {
     return login::customize;
   }
 
