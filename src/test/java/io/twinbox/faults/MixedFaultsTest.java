@@ -1,6 +1,5 @@
 package io.twinbox.faults;
 
-
 import io.twinbox.faults.Provider.Trouble;
 import java.time.Duration;
 import java.time.Instant;
