@@ -136,7 +136,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   static InterceptStrategy handlerNeedsKey() {
     return (camel, step, target, next) ->
         step instanceof ToDefinition to && to.getUri().matches("direct:(//)?handle(\\?.*)?")
-            ? new TakenKey.HandlerStep(target)
+            ? TakenKey.guardHandler(target)
             : target;
   }
 

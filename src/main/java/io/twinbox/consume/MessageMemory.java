@@ -1,5 +1,6 @@
 package io.twinbox.consume;
 
+import io.twinbox.handler.camel.WatchedStep;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -120,18 +121,13 @@ class MessageMemory implements Processor {
   static InterceptStrategy roomToParse() {
     return (camel, step, target, next) ->
         step instanceof UnmarshalDefinition
-            ? new DelegateAsyncProcessor(target) {
-              @Override
-              public boolean process(Exchange exchange, AsyncCallback callback) {
-                if (fitsWhenParsed(exchange)) {
-                  return super.process(exchange, callback);
-                }
-                exchange.setException(
-                    new RetryException(Retry.NEVER, tooLarge(Delivery.of(exchange))));
-                callback.done(true);
-                return true;
-              }
-            }
+            ? WatchedStep.before(target, MessageMemory::requireRoomToParse)
             : target;
+  }
+
+  private static void requireRoomToParse(Exchange exchange) {
+    if (!fitsWhenParsed(exchange)) {
+      throw new RetryException(Retry.NEVER, tooLarge(Delivery.of(exchange)));
+    }
   }
 }

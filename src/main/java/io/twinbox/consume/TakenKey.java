@@ -1,5 +1,7 @@
 package io.twinbox.consume;
 
+import io.twinbox.handler.camel.WatchedStep.Watcher;
+import io.twinbox.handler.camel.WatchedStep;
 import org.apache.camel.AsyncCallback;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
@@ -62,31 +64,20 @@ final class TakenKey implements TransactionSynchronization {
   }
 
   /** Wraps a step that calls the handler. */
-  static final class HandlerStep extends DelegateAsyncProcessor {
+  static Processor guardHandler(Processor step) {
+    return new WatchedStep(step, TakenKey::beforeHandler);
+  }
 
-    HandlerStep(Processor step) {
-      super(step);
+  private static Runnable beforeHandler(Exchange exchange) {
+    TakenKey key = of(Delivery.of(exchange));
+    if (key != null && key.state == State.HANDLING) {
+      // The handler calls itself.
+      return Watcher.NOTHING;
     }
-
-    @Override
-    public boolean process(Exchange exchange, AsyncCallback callback) {
-      TakenKey key = of(Delivery.of(exchange));
-      if (key != null && key.state == State.HANDLING) {
-        // The handler calls itself.
-        return super.process(exchange, callback);
-      }
-      if (key == null || !key.awaitsHandler()) {
-        exchange.setException(Delivery.mishandled());
-        callback.done(true);
-        return true;
-      }
-      key.state = State.HANDLING;
-      return super.process(
-          exchange,
-          synchronously -> {
-            key.state = exchange.isFailed() ? State.FAILED : State.HANDLED;
-            callback.done(synchronously);
-          });
+    if (key == null || !key.awaitsHandler()) {
+      throw Delivery.mishandled();
     }
+    key.state = State.HANDLING;
+    return () -> key.state = exchange.isFailed() ? State.FAILED : State.HANDLED;
   }
 }

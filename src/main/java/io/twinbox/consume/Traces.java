@@ -1,5 +1,6 @@
 package io.twinbox.consume;
 
+import io.twinbox.handler.camel.WatchedStep;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
@@ -113,9 +114,9 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
   public Processor wrapProcessorInInterceptors(
       CamelContext camel, NamedNode step, Processor target, Processor next) {
     return switch (String.valueOf(step.getId())) {
-      case "apply-handle" -> before(target, exchange -> handling());
+      case "apply-handle" -> WatchedStep.before(target, exchange -> handling());
       case "attempt-store" ->
-          before(
+          WatchedStep.before(
               target,
               exchange -> failed(exchange.getProperty(Exchange.EXCEPTION_CAUGHT, Exception.class)));
       default -> target;
@@ -141,22 +142,6 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
           .setAttribute("error.type", cause.getClass().getName())
           .setStatus(StatusCode.ERROR);
     }
-  }
-
-  private static Processor before(Processor step, Consumer<Exchange> action) {
-    return new DelegateAsyncProcessor(step) {
-      @Override
-      public boolean process(Exchange exchange, AsyncCallback callback) {
-        try {
-          action.accept(exchange);
-        } catch (RuntimeException e) {
-          exchange.setException(e);
-          callback.done(true);
-          return true;
-        }
-        return super.process(exchange, callback);
-      }
-    };
   }
 
   private record Attributes(String prefix) implements TextMapGetter<Map<String, String>> {

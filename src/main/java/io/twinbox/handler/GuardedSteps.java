@@ -74,7 +74,7 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
     if (step instanceof ConvertBodyDefinition convert
         && convert.getType().matches("(java\\.lang\\.)?String")) {
       String charset = CamelContextHelper.parseText(camel, convert.getCharset());
-      return new GuardedStep(new StrictDecoding(target, charset), inTransaction, null);
+      return new GuardedStep(StrictDecoding.wrap(target, charset), inTransaction, null);
     }
     if (!inTransaction
         && step instanceof ToDefinition to

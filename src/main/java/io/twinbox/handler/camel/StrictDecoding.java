@@ -9,31 +9,25 @@ import org.apache.camel.Processor;
 import org.apache.camel.support.ExchangeHelper;
 import org.apache.camel.support.processor.DelegateAsyncProcessor;
 
-/** A step that converts the body to a string. Camel would replace invalid bytes with U+FFFD. */
-public final class StrictDecoding extends DelegateAsyncProcessor {
+/** Rejects invalid bytes, which Camel would replace with U+FFFD. */
+public final class StrictDecoding {
 
-  private final Charset charset;
+  private StrictDecoding() {}
 
   /**
-   * @param charset null for that of the exchange
+   * Wraps a step that converts the body to a string.
+   *
+   * @param charsetName null for that of the exchange
    */
-  public StrictDecoding(Processor step, String charset) {
-    super(step);
-    this.charset = charset == null ? null : Charset.forName(charset);
-  }
-
-  @Override
-  public boolean process(Exchange exchange, AsyncCallback callback) {
-    try {
-      if (exchange.getMessage().getBody() instanceof byte[] bytes) {
-        decode(bytes, charset == null ? ExchangeHelper.getCharset(exchange) : charset, "The body");
-      }
-    } catch (IllegalArgumentException e) {
-      exchange.setException(e);
-      callback.done(true);
-      return true;
-    }
-    return super.process(exchange, callback);
+  public static Processor wrap(Processor step, String charsetName) {
+    Charset charset = charsetName == null ? null : Charset.forName(charsetName);
+    return WatchedStep.before(
+        step,
+        exchange -> {
+          if (exchange.getMessage().getBody() instanceof byte[] bytes) {
+            decode(bytes, charset == null ? ExchangeHelper.getCharset(exchange) : charset, "The body");
+          }
+        });
   }
 
   public static String decode(byte[] bytes, Charset charset, String what) {

@@ -1,5 +1,7 @@
 package io.twinbox.handler.request;
 
+import io.twinbox.handler.camel.WatchedStep.Watcher;
+import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.Steps;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +68,12 @@ public final class HttpSteps {
   private static InterceptStrategy callRequests() {
     return (camel, step, target, next) -> {
       Watcher watcher = watcher(camel, step);
-      return watcher == null ? target : new WatchedStep(target, watcher);
+      return watcher == null ? target : new WatchedStep(target, onlyInCalls(watcher));
     };
+  }
+
+  private static Watcher onlyInCalls(Watcher watcher) {
+    return exchange -> RequestSequence.of(exchange) == null ? Watcher.NOTHING : watcher.before(exchange);
   }
 
   private static Watcher watcher(CamelContext camel, NamedNode step) {
@@ -130,43 +136,6 @@ public final class HttpSteps {
               ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
           .addExecInterceptorAfter(
               ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
-    }
-  }
-
-  private interface Watcher {
-
-    /** Runs before a step of a call, and returns what to run after it. */
-    Runnable before(Exchange exchange) throws Exception;
-  }
-
-  private static final class WatchedStep extends DelegateAsyncProcessor {
-
-    private final Watcher watcher;
-
-    WatchedStep(Processor step, Watcher watcher) {
-      super(step);
-      this.watcher = watcher;
-    }
-
-    @Override
-    public boolean process(Exchange exchange, AsyncCallback callback) {
-      if (RequestSequence.of(exchange) == null) {
-        return super.process(exchange, callback);
-      }
-      Runnable after;
-      try {
-        after = watcher.before(exchange);
-      } catch (Exception e) {
-        exchange.setException(e);
-        callback.done(true);
-        return true;
-      }
-      return super.process(
-          exchange,
-          synchronously -> {
-            after.run();
-            callback.done(synchronously);
-          });
     }
   }
 }

@@ -1,0 +1,56 @@
+package io.twinbox.handler.camel;
+
+import org.apache.camel.AsyncCallback;
+import org.apache.camel.Exchange;
+import org.apache.camel.Processor;
+import org.apache.camel.support.processor.DelegateAsyncProcessor;
+
+/** Runs code before and after a step of a route. */
+public final class WatchedStep extends DelegateAsyncProcessor {
+
+  public interface Watcher {
+
+    Runnable NOTHING = () -> {};
+
+    /**
+     * Runs before the step, and returns what to run after it, even if it fails. An exception skips
+     * the step and fails the exchange.
+     */
+    Runnable before(Exchange exchange) throws Exception;
+  }
+
+  private final Watcher watcher;
+
+  public WatchedStep(Processor step, Watcher watcher) {
+    super(step);
+    this.watcher = watcher;
+  }
+
+  /** Returns the step with an action before it. */
+  public static Processor before(Processor step, Processor action) {
+    return new WatchedStep(
+        step,
+        exchange -> {
+          action.process(exchange);
+          return Watcher.NOTHING;
+        });
+  }
+
+  @Override
+  public boolean process(Exchange exchange, AsyncCallback callback) {
+    Runnable after;
+    try {
+      after = watcher.before(exchange);
+    } catch (Exception e) {
+      exchange.setException(e);
+      callback.done(true);
+      return true;
+    }
+    return super.process(
+        exchange,
+        synchronously -> {
+          after.run();
+          callback.done(synchronously);
+        });
+  }
+}
