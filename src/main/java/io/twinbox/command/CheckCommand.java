@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.command.reconcile.TotalsCheck;
@@ -88,7 +89,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
-        TotalsFiles.misnamedIn(folder).forEach(warnings);
+        MisnamedFiles.totalsIn(folder).forEach(warnings);
         boolean canParse = mistakes.isEmpty();
         for (TotalsFiles pair : TotalsFiles.in(folder)) {
           mistakes.addAll(pair.check());

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.TotalsFiles;
@@ -59,7 +60,7 @@ final class ReconciledFolder implements AutoCloseable {
    */
   void compareAmounts(Environment settings, Instant from, Instant until, boolean scheduled)
       throws SQLException, InterruptedException {
-    TotalsFiles.misnamedIn(dir).forEach(file -> notes.add(file.toString()));
+    MisnamedFiles.totalsIn(dir).forEach(file -> notes.add(file.toString()));
     List<TotalsFiles> pairs = TotalsFiles.in(dir);
     if (pairs.isEmpty()) {
       if (Folders.hasHandler(dir)) {

@@ -1,5 +1,7 @@
 package io.twinbox.files;
 
+import java.util.stream.Stream;
+import java.util.Locale;
 import io.twinbox.errors.Finding;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,34 +28,87 @@ public final class MisnamedFiles {
               "(?i)topic.*|.*\\.prop.*",
               Pattern.compile("(?m)^(topic|subscription)\\.name\\s*=")));
 
+  /** A list item that begins like a test, and later an expectation. */
+  private static final Pattern TESTS =
+      Pattern.compile(
+          "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|runs|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
+
   private MisnamedFiles() {}
 
   private static Pattern routeFrom(String name) {
     return Pattern.compile("(?m)^[^#\\n]*(direct:(//)?|\\bname: *[\"']?)" + name + "(?![\\w-])");
   }
 
+  /** Finds misnamed routes, queries and settings. */
   public static List<Finding> in(Path dir) {
     List<Finding> findings = new ArrayList<>();
     for (Kind kind : KINDS) {
-      if (Files.exists(dir.resolve(kind.name))) {
-        continue;
-      }
-      for (Path file : Folders.list(dir, "[!.]*")) {
-        String name = Folders.name(file);
-        if (name.matches(kind.otherNames)
-            && !name.matches(".*\\.(test\\.yaml|totals\\.\\w+\\.sql)")
-            && KINDS.stream().noneMatch(other -> other.name.equals(name))
-            && Files.isRegularFile(file)
-            && kind.content.matcher(TopicFile.beginning(file)).find()) {
-          findings.add(
-              new Finding(
-                  file.toString(),
-                  1,
-                  "Twinbox does not load a file of this name",
-                  "Name it %s, or move it out of this folder.".formatted(kind.name)));
-        }
+      if (!Files.exists(dir.resolve(kind.name))) {
+        findings.addAll(
+            report(
+                Folders.list(dir, "[!.]*").stream().filter(file -> looksLike(kind, file)),
+                "Twinbox does not load a file of this name",
+                "Name it %s, or move it out of this folder.".formatted(kind.name)));
       }
     }
     return findings;
+  }
+
+  private static boolean looksLike(Kind kind, Path file) {
+    String name = Folders.name(file);
+    return name.matches(kind.otherNames)
+        && !name.matches(".*\\.(test\\.yaml|totals\\.\\w+\\.sql)")
+        && KINDS.stream().noneMatch(other -> other.name.equals(name))
+        && Files.isRegularFile(file)
+        && kind.content.matcher(TopicFile.beginning(file)).find();
+  }
+
+  /** Finds misnamed totals. Beside a valid pair, nobody would miss them. */
+  public static List<Finding> totalsIn(Path dir) {
+    return report(
+        Folders.list(dir, "[!.]*").stream().filter(MisnamedFiles::isMisnamedTotals),
+        "totals in a file of this name are not compared",
+        "Name the pair NAME.totals.bigquery.sql and NAME.totals.postgres.sql.");
+  }
+
+  private static boolean isMisnamedTotals(Path file) {
+    String name = Folders.name(file);
+    return name.matches("(?i)(?=.*total).*\\b(bigquery|bq|postgres\\w*|pg)\\b.*[^~]")
+        && !name.matches(".+\\.totals\\.(bigquery|postgres)\\.sql");
+  }
+
+  /** Finds tests that are misnamed, or in a subfolder. */
+  public static List<Finding> testsIn(Path dir) {
+    List<Path> valid = Folders.list(dir, "*.test.yaml");
+    return report(
+        visibleFiles(dir, 3).stream().filter(file -> !valid.contains(file) && looksLikeTests(file)),
+        "these tests would not run",
+        "Name the file NAME.test.yaml, and keep it in the consumer's folder.");
+  }
+
+  /** Includes the files of subfolders, unless these are consumers of their own. */
+  private static List<Path> visibleFiles(Path folder, int depth) {
+    List<Path> files = new ArrayList<>();
+    for (Path entry : Folders.list(folder, "[!.]*")) {
+      if (!Files.isDirectory(entry)) {
+        files.add(entry);
+      } else if (depth > 1 && !Folders.hasHandler(entry)) {
+        files.addAll(visibleFiles(entry, depth - 1));
+      }
+    }
+    return files;
+  }
+
+  /** Backups such as a.test.yaml.orig do not count. */
+  private static boolean looksLikeTests(Path file) {
+    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
+    return name.matches(".*\\.tests?\\.ya?ml")
+        || name.matches(".*\\.(ya?ml?|json|txt|tests?)")
+            && Files.isRegularFile(file)
+            && TESTS.matcher(TopicFile.beginning(file)).find();
+  }
+
+  private static List<Finding> report(Stream<Path> files, String problem, String remedy) {
+    return files.map(file -> new Finding(file.toString(), 1, problem, remedy)).toList();
   }
 }

@@ -17,26 +17,6 @@ public record TotalsFiles(Path folder, String name) {
     return Folders.totals(folder).stream().map(name -> new TotalsFiles(folder, name)).toList();
   }
 
-  /** Finds files that look like totals. Beside a valid pair, nobody would miss them. */
-  public static List<Finding> misnamedIn(Path folder) {
-    List<Path> valid =
-        in(folder).stream().flatMap(pair -> Stream.of(pair.bigQuery(), pair.postgres())).toList();
-    return Folders.list(folder, "[!.]*").stream()
-        .filter(
-            file ->
-                Folders.name(file)
-                    .matches("(?i)(?=.*total).*\\b(bigquery|bq|postgres\\w*|pg)\\b.*[^~]"))
-        .filter(file -> !valid.contains(file))
-        .map(
-            file ->
-                new Finding(
-                    file.toString(),
-                    1,
-                    "totals in a file of this name are not compared",
-                    "Name the pair NAME.totals.bigquery.sql and NAME.totals.postgres.sql."))
-        .toList();
-  }
-
   Path bigQuery() {
     return folder.resolve(name + ".totals.bigquery.sql");
   }

@@ -1,5 +1,8 @@
 package io.twinbox.command.test;
 
+import com.google.common.base.Joiner;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.errors.Causes;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
@@ -50,14 +53,6 @@ final class TestFile extends StandardConstructor {
               Map.of(Tag.FLOAT, node -> new BigDecimal(((ScalarNode) node).getValue())))
           .build();
 
-  /** A list item that begins like a test, and later an expectation. */
-  private static final Pattern TESTS =
-      Pattern.compile(
-          "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|runs|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
-
-  private static final String WOULD_NOT_RUN =
-      "these tests would not run. Name the file NAME.test.yaml, and keep it in the consumer's folder";
-
   private final Path file;
   private final IdentityHashMap<Object, Integer> lines = new IdentityHashMap<>();
 
@@ -72,42 +67,14 @@ final class TestFile extends StandardConstructor {
    * @throws IllegalArgumentException if a file looks like one of them but would not run
    */
   static List<TestFile> in(Path topicDir) {
-    List<TestFile> files = new ArrayList<>();
-    List<String> ignored = new ArrayList<>();
-    for (Path path : visibleFiles(topicDir, 3)) {
-      TestFile file = new TestFile(path);
-      if (topicDir.relativize(path).getNameCount() == 1 && path.toString().endsWith(".test.yaml")) {
-        files.add(file);
-      } else if (looksLikeTests(path)) {
-        ignored.add(file.at(path, WOULD_NOT_RUN));
-      }
+    List<Finding> misnamed = MisnamedFiles.testsIn(topicDir);
+    if (!misnamed.isEmpty()) {
+      throw new IllegalArgumentException(Joiner.on('\n').join(misnamed));
     }
-    if (!ignored.isEmpty()) {
-      throw new IllegalArgumentException(String.join("\n", ignored));
-    }
-    return files;
-  }
-
-  /** Includes the files of subfolders, unless these are consumers of their own. */
-  private static List<Path> visibleFiles(Path folder, int depth) {
-    List<Path> files = new ArrayList<>();
-    for (Path entry : Folders.list(folder, "[!.]*")) {
-      if (!Files.isDirectory(entry)) {
-        files.add(entry);
-      } else if (depth > 1 && !Folders.hasHandler(entry)) {
-        files.addAll(visibleFiles(entry, depth - 1));
-      }
-    }
-    return files;
-  }
-
-  /** Backups such as a.test.yaml.orig do not count. */
-  private static boolean looksLikeTests(Path file) {
-    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
-    return name.matches(".*\\.tests?\\.ya?ml")
-        || name.matches(".*\\.(ya?ml?|json|txt|tests?)")
-            && Files.isRegularFile(file)
-            && TESTS.matcher(TopicFile.beginning(file)).find();
+    return Folders.list(topicDir, "[!.]*.test.yaml").stream()
+        .filter(path -> !Files.isDirectory(path))
+        .map(TestFile::new)
+        .toList();
   }
 
   List<?> tests() {
