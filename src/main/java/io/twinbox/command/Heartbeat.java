@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** Prints lines of progress, and one of its own while a long statement reports none. */
 final class Heartbeat implements Consumer<String>, AutoCloseable {
 
-  private static final Duration SILENCE = Duration.ofSeconds(15);
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
   private final PrintWriter out;
   private final Timer timer = new Timer("heartbeat", true);
@@ -23,7 +23,7 @@ final class Heartbeat implements Consumer<String>, AutoCloseable {
           @Override
           public void run() {
             long now = System.nanoTime();
-            if (now - lastLine > SILENCE.toNanos()) {
+            if (now - lastLine > MAX_SILENCE.toNanos()) {
               accept(
                   "Still working, after %d s."
                       .formatted(Duration.ofNanos(now - start).toSeconds()));

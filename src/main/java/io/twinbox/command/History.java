@@ -103,7 +103,7 @@ final class History {
   }
 
   /** Drops the list. Its open transaction would block vacuum while BigQuery is read. */
-  void forgetList() throws SQLException {
+  void dropList() throws SQLException {
     outbox.rollback();
     outbox.setAutoCommit(true);
   }

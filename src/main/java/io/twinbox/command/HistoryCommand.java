@@ -115,7 +115,7 @@ final class HistoryCommand implements Callable<Integer> {
       Path queryDir = Folders.withQuery(folder);
       boolean hasQuery = Folders.hasQuery(queryDir);
       if (hasQuery && (takesOver || counts.missing() > 0)) {
-        history.forgetList();
+        history.dropList();
         readBigQuery(history, queryDir, queryDir.equals(folder), takesOver);
         counts = history.list();
       }

@@ -27,7 +27,7 @@ final class HistoryInbox {
   HistoryInbox(NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters) {
     this.jdbc = jdbc;
     this.parameters = parameters;
-    InboxCopy.nameOperator(jdbc);
+    InboxCopy.recordOperator(jdbc);
     jdbc.getJdbcOperations().execute(History.statement("create-keys"));
   }
 

@@ -148,7 +148,7 @@ final class InboxCopy {
   }
 
   /** Tells the audit trail who runs the command. */
-  static void nameOperator(NamedParameterJdbcTemplate inbox) {
+  static void recordOperator(NamedParameterJdbcTemplate inbox) {
     inbox.queryForMap(
         "SELECT set_config('application_name', :who, true)",
         Map.of("who", System.getProperty("user.name")));

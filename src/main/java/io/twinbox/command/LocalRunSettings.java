@@ -15,7 +15,7 @@ import picocli.CommandLine.ParseResult;
 final class LocalRunSettings {
 
   private static final String URL = "spring.datasource.url";
-  private static final String WHY_NONE = "local-run.missing";
+  private static final String MISSING_REASON = "local-run.missing";
 
   private final Map<String, Object> settings = new HashMap<>();
   private final Environment environment;
@@ -56,7 +56,7 @@ final class LocalRunSettings {
                   : folders));
     } catch (IllegalArgumentException e) {
       // Most commands need no database.
-      settings.put(WHY_NONE, e.getMessage());
+      settings.put(MISSING_REASON, e.getMessage());
     }
     sources.getPropertySources().addLast(new MapPropertySource("run", settings));
   }
@@ -71,8 +71,8 @@ final class LocalRunSettings {
 
   /** Throws if a command has looked for its run, and found none. */
   static void require(Environment environment) {
-    if (environment.containsProperty(WHY_NONE)) {
-      throw new Databases.UnreachableException(environment.getProperty(WHY_NONE));
+    if (environment.containsProperty(MISSING_REASON)) {
+      throw new Databases.UnreachableException(environment.getProperty(MISSING_REASON));
     }
   }
 

@@ -16,7 +16,7 @@ final class PauseWait {
   private final Map<String, Object> pause;
 
   private final PrintWriter err;
-  private String told = "";
+  private String lastReport = "";
   private boolean wasSilent;
 
   PauseWait(Result result, PrintWriter err) {
@@ -32,9 +32,9 @@ final class PauseWait {
     // The first row is from before the commit, so it may lack a process that has just started.
     for (read(pauses); pause.get(RUNNING) != null && Instant.now().isBefore(end); read(pauses)) {
       wasSilent = pause.get("not_responding") instanceof Long processes && processes > 0;
-      if (!told.equals(pause.get(RUNNING))) {
-        told = (String) pause.get(RUNNING);
-        err.printf("Waiting for %s ...%n", told);
+      if (!lastReport.equals(pause.get(RUNNING))) {
+        lastReport = (String) pause.get(RUNNING);
+        err.printf("Waiting for %s ...%n", lastReport);
       }
       Thread.sleep(250);
     }
@@ -56,7 +56,7 @@ final class PauseWait {
     } else if (wasSilent) {
       err.printf(
           "Nothing is known to run. A process that is silent for a minute counts as ended: %s.%n",
-          told);
+          lastReport);
     } else if (pause.get("confirmed").equals(0L)) {
       err.println("No process of it uses this database. Any that starts will wait.");
     } else {

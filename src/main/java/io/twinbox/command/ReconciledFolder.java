@@ -30,7 +30,7 @@ import org.springframework.util.StringUtils;
 final class ReconciledFolder implements AutoCloseable {
 
   /** They take longer than a few seconds. */
-  private static final long MANY = 100_000;
+  private static final long MANY_EVENTS = 100_000;
 
   final Path dir;
   final List<State> states = new ArrayList<>();
@@ -146,7 +146,7 @@ final class ReconciledFolder implements AutoCloseable {
     if (read.rows() == 0) {
       notes.add(
           "No events were compared with BigQuery, because query.sql returns no rows for this span. If its watermarks are ids, set --from=1970-01-01.");
-    } else if (read.rows() > MANY) {
+    } else if (read.rows() > MANY_EVENTS) {
       progress.accept("Looking up %,d events in the outbox and the inbox.".formatted(read.rows()));
     }
   }

@@ -95,7 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
       }
       copy.warnIfEmpty(outbox, parameters);
       databases.exposeInboxTo(outbox, since);
-      InboxCopy.nameOperator(toInbox);
+      InboxCopy.recordOperator(toInbox);
       RowCallbackHandler store =
           batch ->
               toInbox.queryForMap(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 final class TestCommand implements Callable<Integer> {
 
   /** The name of the result that is reported if a folder's tests cannot be loaded. */
-  private static final String STARTS = "The tests and the handler can be loaded";
+  private static final String LOAD_TEST_NAME = "The tests and the handler can be loaded";
 
   private static final String SKIPPED =
       "%s. To run the skipped tests in BigQuery itself, which reads no table:%n"
@@ -133,7 +133,7 @@ final class TestCommand implements Callable<Integer> {
         out.println(folder + (results.isEmpty() ? " has no tests" : ""));
       }
       for (Result result : results) {
-        if (!result.test().equals(STARTS)) {
+        if (!result.test().equals(LOAD_TEST_NAME)) {
           String outcome = result.failed() ? "FAILED" : result.passed() ? "ok" : "SKIP";
           out.printf("%-6s  %s%n", outcome, result.test());
         }
@@ -176,7 +176,7 @@ final class TestCommand implements Callable<Integer> {
                   : new Tables(server, folder),
           local != null && hasQuery && !bigQuery ? localBigQuery() : Map.of());
     } catch (Exception | LinkageError | StackOverflowError e) {
-      return List.of(new Result(STARTS, List.of(FolderFailure.describe(folder, e, environment))));
+      return List.of(new Result(LOAD_TEST_NAME, List.of(FolderFailure.describe(folder, e, environment))));
     }
   }
 }

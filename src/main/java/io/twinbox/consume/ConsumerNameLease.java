@@ -68,7 +68,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   @Scheduled(
       fixedDelay = SECONDS_BETWEEN_CLAIMS * 1_000,
       initialDelay = SECONDS_BETWEEN_CLAIMS * 1_000)
-  void keep() throws Exception {
+  void renew() throws Exception {
     boolean ours;
     try {
       ours = claim();

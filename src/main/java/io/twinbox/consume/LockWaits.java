@@ -32,10 +32,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ConditionalOnRouteSet("consume")
 class LockWaits {
 
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
   /** Batches that change the same rows in a different order wait for each other. */
-  private static final Duration PATIENCE_OF_BATCH = Duration.ofMillis(100);
+  private static final Duration MAX_BATCH_WAIT = Duration.ofMillis(100);
 
   private record Transaction(int pid, long began, Duration patience, boolean mayStay) {}
 
@@ -46,7 +46,7 @@ class LockWaits {
   private final LogAndRetry log;
   private final Duration lockTimeout;
   private final int maxTransactions;
-  private long nextLook = System.nanoTime();
+  private long nextCheck = System.nanoTime();
   private Instant lastCancel = Instant.MIN;
 
   LockWaits(
@@ -83,7 +83,7 @@ class LockWaits {
         pids.computeIfAbsent(
             session(connection),
             session -> jdbc.sql("SELECT pg_backend_pid()").query(Integer.class).single());
-    Duration patience = delivery == null ? PATIENCE_OF_BATCH : PATIENCE;
+    Duration patience = delivery == null ? MAX_BATCH_WAIT : MAX_WAIT;
     boolean mayStay = delivery != null && delivery.isStored() && maxTransactions > 1;
     running.put(pid, new Transaction(pid, System.nanoTime(), patience, mayStay));
     TransactionSynchronizationManager.registerSynchronization(
@@ -118,11 +118,11 @@ class LockWaits {
   synchronized void cancelWaits() {
     long now = System.nanoTime();
     List<Transaction> all = List.copyOf(running.values());
-    if (now - nextLook < 0 || all.stream().allMatch(t -> now - t.began < t.patience.toNanos())) {
+    if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.patience.toNanos())) {
       return;
     }
     // Slow handlers are checked less often than those that wait.
-    nextLook = now + PATIENCE_OF_BATCH.toNanos();
+    nextCheck = now + MAX_BATCH_WAIT.toNanos();
     try {
       List<Boolean> waiting =
           jdbc.sql(cancel)
@@ -132,7 +132,7 @@ class LockWaits {
               .param("lockTimeout", lockTimeout.toMillis())
               .query(Boolean.class)
               .list();
-      nextLook = waiting.isEmpty() ? nextLook : now;
+      nextCheck = waiting.isEmpty() ? nextCheck : now;
       lastCancel = waiting.contains(true) ? Instant.now() : lastCancel;
     } catch (DataAccessException e) {
       log.handleException(e);

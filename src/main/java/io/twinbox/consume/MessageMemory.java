@@ -54,11 +54,11 @@ class MessageMemory implements Processor {
   /** Estimates the bytes that a handler needs, or returns 0 if every thread could spare them. */
   static long neededFor(ByteString payload, int threads) {
     long size = payload.size();
-    return size * MAX_GROWTH * threads < FOR_PAYLOADS ? 0 : size * COPIES + parsed(payload);
+    return size * MAX_GROWTH * threads < FOR_PAYLOADS ? 0 : size * COPIES + parsedSize(payload);
   }
 
   /** The bytes of a document's maps, lists and values, without their text. */
-  private static long parsed(ByteString payload) {
+  private static long parsedSize(ByteString payload) {
     long bytes = 0;
     try (JsonParser json = JSON.createParser(payload.newInput())) {
       JsonToken previous = null;

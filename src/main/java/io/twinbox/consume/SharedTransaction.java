@@ -26,7 +26,7 @@ class SharedTransaction {
   /** Batches grow while they succeed within this time, and shrink otherwise. */
   private static final Duration MAX_DURATION = Duration.ofMillis(100);
 
-  private static final int SMALLEST = 2;
+  private static final int MIN_SIZE = 2;
 
   private final TransactionTemplate transaction;
   private final Inbox inbox;
@@ -38,7 +38,7 @@ class SharedTransaction {
     this.transaction = new TransactionTemplate(transactions);
     this.inbox = inbox;
     this.maxSize = properties.batchSize();
-    this.size = Math.min(SMALLEST, maxSize);
+    this.size = Math.min(MIN_SIZE, maxSize);
   }
 
   /** How many messages the next batch may have. */
@@ -72,6 +72,6 @@ class SharedTransaction {
   }
 
   private void resize(boolean grow) {
-    size = grow ? Math.min(2 * size, maxSize) : Math.max(size / 2, SMALLEST);
+    size = grow ? Math.min(2 * size, maxSize) : Math.max(size / 2, MIN_SIZE);
   }
 }

@@ -39,7 +39,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   /** For this long an ordering key goes from one message to the next. Then others may be due. */
   private static final Duration RUN = Duration.ofMillis(250);
 
-  private static final TypeReference<Map<String, String>> STRINGS = new TypeReference<>() {};
+  private static final TypeReference<Map<String, String>> STRING_MAP = new TypeReference<>() {};
 
   private final ObjectMapper json = new ObjectMapper();
   private final Workers workers;
@@ -73,7 +73,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
       int free = awaitNextPoll();
       turns = free > 0 ? workers.lanes().awaitTurnsOfStored(free, PAUSE) : 0;
       if (free > 0 && turns == 0) {
-        lookAgain();
+        wakePoller();
       }
       boolean begins = turns > 0 && pause.tryBegin();
       if (!begins) {
@@ -99,7 +99,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return bytesInProgress > 1_000_000 ? 0 : Math.max(1, workers.count() * 3 / 4) - inProgress;
   }
 
-  private synchronized void lookAgain() {
+  private synchronized void wakePoller() {
     mayBeMore = true;
     notifyAll();
   }
@@ -116,7 +116,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     }
     rows.forEach(row -> start(row, System.nanoTime() + RUN.toNanos()));
     if (!rows.isEmpty()) {
-      lookAgain();
+      wakePoller();
     }
   }
 
@@ -136,7 +136,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private Delivery restore(Map<String, Object> row, Table source) {
     Map<String, String> attributes;
     try {
-      attributes = json.readValue((String) row.get("attributes"), STRINGS);
+      attributes = json.readValue((String) row.get("attributes"), STRING_MAP);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
@@ -209,7 +209,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
       count(row, -1);
       pause.end();
       if (!hasNext) {
-        lookAgain();
+        wakePoller();
       }
     }
 

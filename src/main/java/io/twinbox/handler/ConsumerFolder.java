@@ -125,7 +125,7 @@ public final class ConsumerFolder {
    * @param database parses the statements; null if there is none to ask
    */
   public List<Finding> guard(DataSource dataSource, Connection database) {
-    List<Finding> warnings = new ArrayList<>(Jars.ofOtherVersions(camel, dir));
+    List<Finding> warnings = new ArrayList<>(Jars.findVersionMismatches(camel, dir));
     for (ReachableRoutes part : parts.values()) {
       HandlerGuard guard = new HandlerGuard(part.kind(), camel, dataSource, database);
       mistakes.addAll(guard.check(part));

@@ -53,7 +53,7 @@ final class Jars {
   }
 
   /** Warns of Camel's jars of another minor version, such as after an upgrade of Twinbox. */
-  static List<Finding> ofOtherVersions(CamelContext camel, Path dir) {
+  static List<Finding> findVersionMismatches(CamelContext camel, Path dir) {
     String minor = camel.getVersion().replaceFirst("\\d+$", "");
     return Folders.jars(dir).stream()
         .filter(jar -> Folders.name(jar).matches("camel-.*-\\d+\\.\\d+\\.\\d+\\.jar"))

@@ -46,7 +46,7 @@ final class StepCheck {
   private static final String HANDLED =
       "handles errors, so a message that failed would be acknowledged. Remove it: Twinbox rolls"
           + " back and has the message delivered again. For an error you expect, use `doTry`.";
-  private static final String OPEN_ALREADY =
+  private static final String ALREADY_IN_TRANSACTION =
       "is not needed: the handler runs in the transaction that holds the message's key. Remove it"
           + " and keep its steps.";
   private static final String DYNAMIC =
@@ -61,9 +61,9 @@ final class StepCheck {
           Map.entry("onException", HANDLED),
           Map.entry("errorHandler", HANDLED),
           Map.entry("circuitBreaker", HANDLED),
-          Map.entry("transacted", OPEN_ALREADY),
-          Map.entry("policy", OPEN_ALREADY),
-          Map.entry("idempotentConsumer", OPEN_ALREADY),
+          Map.entry("transacted", ALREADY_IN_TRANSACTION),
+          Map.entry("policy", ALREADY_IN_TRANSACTION),
+          Map.entry("idempotentConsumer", ALREADY_IN_TRANSACTION),
           Map.entry("toD", DYNAMIC),
           Map.entry("recipientList", DYNAMIC),
           Map.entry("routingSlip", DYNAMIC),

@@ -44,9 +44,9 @@ public class Console {
             "consumer",
             environment.getProperty("twinbox.consumer", ""),
             "viewOnly",
-            Viewer.isCalling(),
+            Viewer.isCurrentUser(),
             "showPayloads",
-            operations.showsPayloads() && !Viewer.isCalling(),
+            operations.showsPayloads() && !Viewer.isCurrentUser(),
             "operations",
             files.stream().map(Console::describe).toList()));
   }

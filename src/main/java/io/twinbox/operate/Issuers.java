@@ -25,7 +25,7 @@ final class Issuers implements ClientRegistrationRepository {
   private static final Set<String> SCOPES = Set.of("openid", "email");
 
   private final OAuth2ClientProperties settings;
-  private final Map<String, ClientRegistration> found = new ConcurrentHashMap<>();
+  private final Map<String, ClientRegistration> registrations = new ConcurrentHashMap<>();
 
   Issuers(Environment environment) {
     settings =
@@ -103,12 +103,12 @@ final class Issuers implements ClientRegistrationRepository {
 
   @Override
   public ClientRegistration findByRegistrationId(String id) {
-    if (settings.getRegistration().containsKey(id) && !found.containsKey(id)) {
+    if (settings.getRegistration().containsKey(id) && !registrations.containsKey(id)) {
       OAuth2ClientProperties one = new OAuth2ClientProperties();
       one.getProvider().putAll(settings.getProvider());
       one.getRegistration().put(id, settings.getRegistration().get(id));
-      found.putAll(new OAuth2ClientPropertiesMapper(one).asClientRegistrations());
+      registrations.putAll(new OAuth2ClientPropertiesMapper(one).asClientRegistrations());
     }
-    return found.get(id);
+    return registrations.get(id);
   }
 }

@@ -133,7 +133,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
                       @Override
                       public <F extends OAuth2AuthorizationRequestRedirectFilter> F postProcess(
                           F filter) {
-                        filter.setAuthenticationFailureHandler(PersonalLogin.this::notBegun);
+                        filter.setAuthenticationFailureHandler(PersonalLogin.this::failedToStart);
                         return filter;
                       }
                     }));
@@ -156,7 +156,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
     response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
   }
 
-  private void notBegun(
+  private void failedToStart(
       HttpServletRequest request, HttpServletResponse response, AuthenticationException failure)
       throws IOException {
     String id = request.getRequestURI().replaceFirst(".*/", "");

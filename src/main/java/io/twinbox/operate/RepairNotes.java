@@ -98,7 +98,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     List<String> ids = first.stream().map(row -> (String) row.get("id")).toList();
     long more = (Long) first.get(0).get("count") - first.size();
     List<String> lines = new ArrayList<>();
-    for (String id : part.equals("inbox") ? spelled(jdbc, parameters, ids) : ids) {
+    for (String id : part.equals("inbox") ? disambiguate(jdbc, parameters, ids) : ids) {
       if (id.matches(GROUP)) {
         String why =
             jdbc.queryForObject(
@@ -123,7 +123,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
   }
 
   /** Adds a prefix to those ids of stored messages that are ambiguous without it. */
-  private static List<String> spelled(
+  private static List<String> disambiguate(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, List<String> ids) {
     return jdbc.queryForList(
         "SELECT unnest(inbox_spell(:topic, :source, :consumer, :key_parts, :names))",

@@ -24,7 +24,7 @@ final class Viewer {
 
   private Viewer() {}
 
-  static boolean isCalling() {
+  static boolean isCurrentUser() {
     Authentication login = SecurityContextHolder.getContext().getAuthentication();
     return login != null
         && AuthorityUtils.authorityListToSet(login.getAuthorities()).contains(People.VIEWER);
@@ -32,7 +32,7 @@ final class Viewer {
 
   /** Whether the caller is a viewer, and the operation a repair or a look at a payload. */
   static boolean isRefused(SqlFile operation) {
-    return isCalling()
+    return isCurrentUser()
         && (AUDITED.matcher(operation.sql()).find()
             || operation.fields().stream()
                 .anyMatch(field -> field.name().equals("reason") && field.required()));
@@ -42,7 +42,7 @@ final class Viewer {
    * For a viewer, PostgreSQL refuses any write, also by an operation that does not look like it.
    */
   static <T> T guard(SqlFile operation, DataSource dataSource, Supplier<T> run) {
-    if (!isCalling()) {
+    if (!isCurrentUser()) {
       return run.get();
     }
     if (isRefused(operation)) {
@@ -87,7 +87,7 @@ final class Viewer {
     @Override
     public boolean isOperationAllowed(ObjectName bean, String operation) {
       String kind = bean.getDomain() + ":" + bean.getKeyProperty("type");
-      if (isCalling() && !OPERATIONS.getOrDefault(kind, Set.of()).contains(operation)) {
+      if (isCurrentUser() && !OPERATIONS.getOrDefault(kind, Set.of()).contains(operation)) {
         // Hawtio shows its message.
         throw refusal();
       }
@@ -96,12 +96,12 @@ final class Viewer {
 
     @Override
     public boolean isAttributeWriteAllowed(ObjectName bean, String attribute) {
-      return !isCalling() && policy.isAttributeWriteAllowed(bean, attribute);
+      return !isCurrentUser() && policy.isAttributeWriteAllowed(bean, attribute);
     }
 
     @Override
     public boolean isTypeAllowed(RequestType type) {
-      return (!isCalling() || TYPES.contains(type)) && policy.isTypeAllowed(type);
+      return (!isCurrentUser() || TYPES.contains(type)) && policy.isTypeAllowed(type);
     }
 
     @Override

@@ -35,7 +35,7 @@ class ConsumerNameLeaseTest extends TwinboxTest {
     // A renamed subscription is read when the processes of the old one have ended.
     stop(running().get(0));
     jdbc.execute("DELETE FROM transactional_inbox_consumer");
-    copy.getBean(ConsumerNameLease.class).keep();
+    copy.getBean(ConsumerNameLease.class).renew();
     eventually()
         .until(() -> pubSub.stats().backlog("projects/promises/subscriptions/orders-copy") == 0);
     assertThat(effects()).hasSize(10);

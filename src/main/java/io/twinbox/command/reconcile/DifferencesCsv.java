@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class DifferencesCsv {
 
   /** What a spreadsheet shows unchanged: a word, a date, or a whole number that it can hold. */
-  private static final Pattern HARMLESS =
+  private static final Pattern SAFE_CELL =
       Pattern.compile("(?s)\\p{L}.*|\\d{4}-\\d\\d-\\d\\d|0|[1-9]\\d{0,10}|");
 
   private DifferencesCsv() {}
@@ -51,7 +51,7 @@ public final class DifferencesCsv {
       return "";
     }
     return "\""
-        + (HARMLESS.matcher(value).matches() ? "" : "'")
+        + (SAFE_CELL.matcher(value).matches() ? "" : "'")
         + value.replace("\"", "\"\"")
         + "\"";
   }

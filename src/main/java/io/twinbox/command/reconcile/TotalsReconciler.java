@@ -22,8 +22,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 /** Compares what a consumer has booked with BigQuery, and records each result. */
 public final class TotalsReconciler {
 
-  private static final String PER_QUERY = "twinbox.produce.max-bytes-billed";
-  private static final String PER_DAY = "twinbox.produce.max-bytes-billed-per-day";
+  private static final String QUERY_LIMIT_SETTING = "twinbox.produce.max-bytes-billed";
+  private static final String DAILY_LIMIT_SETTING = "twinbox.produce.max-bytes-billed-per-day";
   private static final int RECORDED_DIFFERENCES = 10;
 
   private final Environment settings;
@@ -89,9 +89,9 @@ public final class TotalsReconciler {
       throw new StartupException(mistakes);
     }
     PostgresTotals postgres = new PostgresTotals(pair.postgres(), jdbc, since, until);
-    long perQuery = settings.getRequiredProperty(PER_QUERY, Long.class);
+    long perQuery = settings.getRequiredProperty(QUERY_LIMIT_SETTING, Long.class);
     long leftToday =
-        settings.getRequiredProperty(PER_DAY, Long.class)
+        settings.getRequiredProperty(DAILY_LIMIT_SETTING, Long.class)
             - jdbc.queryForObject(
                 SqlResources.read("sql/reconcile/billed-today.sql"),
                 SqlOperations.settings(settings),
@@ -101,7 +101,7 @@ public final class TotalsReconciler {
     BigQueryTotals bigQuery = new BigQueryTotals(pair.bigQuery(), settings, since, until, limit);
     Columns columns = Columns.of(pair, bigQuery.columns(), postgres.columns());
     QueryJob job = bigQuery.job();
-    job.announceCost(report, leftToday < perQuery ? "What is left of " + PER_DAY : PER_QUERY);
+    job.announceCost(report, leftToday < perQuery ? "What is left of " + DAILY_LIMIT_SETTING : QUERY_LIMIT_SETTING);
     Long billed = job.run(report);
     bytesBilled = billed == null ? limit : billed;
     Comparison comparison = new Comparison(jdbc, pair.name(), columns);

@@ -72,7 +72,7 @@ final class Deliveries {
       if (error.isBlank()) {
         throw file.mistake(test, "`error` is empty. Write a part of the error that you expect");
       }
-      if (!mistakes.removeIf(rejection -> says(rejection, error)) && wrongRequests.isEmpty()) {
+      if (!mistakes.removeIf(rejection -> containsError(rejection, error)) && wrongRequests.isEmpty()) {
         mistakes.add(file.at(test.get("error"), "no event is rejected with this error"));
       }
     }
@@ -81,7 +81,7 @@ final class Deliveries {
   }
 
   /** Whether a rejection has this error. File names and line numbers alone do not count. */
-  private static boolean says(String rejection, String error) {
+  private static boolean containsError(String rejection, String error) {
     int location = rejection.length() - LOCATION.matcher(rejection).replaceFirst("").length();
     return rejection.indexOf(error, location - error.length() + 1) >= 0;
   }

@@ -179,7 +179,7 @@ public final class GivenRows {
             Maps.transformValues(
                 given,
                 rows ->
-                    Rows.text(rows.stream().map(r -> GivenTables.arriving(r, arrival)).toList())));
+                    Rows.text(rows.stream().map(r -> GivenTables.withDefaultTime(r, arrival)).toList())));
     return events(all).size() > events(all.again(from, null)).size();
   }
 

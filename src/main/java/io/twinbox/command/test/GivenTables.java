@@ -107,7 +107,7 @@ final class GivenTables {
   }
 
   /** Returns a row whose missing times are this one. */
-  static Map<Object, Object> arriving(Object row, Instant time) {
+  static Map<Object, Object> withDefaultTime(Object row, Instant time) {
     Map<Object, Object> dated = new LinkedHashMap<>(row == null ? Map.of() : (Map<?, ?>) row);
     dated.put(ARRIVAL, time.toString());
     return dated;

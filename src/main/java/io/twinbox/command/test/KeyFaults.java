@@ -24,12 +24,12 @@ final class KeyFaults {
   private static final String TWO_PAYLOADS =
       "different events have the event_key %s, so only the first was sent. ";
 
-  static final String OF_QUERY =
+  static final String QUERY_KEY_CLASH =
       TWO_PAYLOADS
           + "Add what tells them apart to the key: a version for a row that changes, or the id of a"
           + " joined row. Compute a sum from all of its rows, not only those after @since";
-  static final String OF_TEST = TWO_PAYLOADS + "Give each event its own key";
-  static final String OF_HANDLER =
+  static final String TEST_KEY_CLASH = TWO_PAYLOADS + "Give each event its own key";
+  static final String HANDLER_KEY_CLASH =
       "the handler emits different events with the event_key %s, so only the first was sent. Add"
           + " what tells them apart to the key, such as the number of the line";
 
@@ -45,7 +45,7 @@ final class KeyFaults {
   /** Changes each part of a time, from the day to the microsecond. */
   private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
 
-  private static final int EXAMPLES = 3;
+  private static final int MAX_EXAMPLES = 3;
 
   private record Key(Object topic, Object eventKey) {}
 
@@ -65,7 +65,7 @@ final class KeyFaults {
 
   /** Returns a few examples of each kind of fault. */
   List<String> all() {
-    return faults.values().stream().flatMap(lines -> lines.stream().limit(EXAMPLES)).toList();
+    return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
 
   /** Notes the keys that the outbox has got with a second payload since the last call. */

@@ -27,7 +27,7 @@ public final class Rehearsal {
   private static final String EFFECT = SqlResources.read("sql/test/effect.sql");
 
   private static final int MAX_DEAD_LETTERS = 1_000;
-  private static final int EXAMPLES = 3;
+  private static final int MAX_EXAMPLES = 3;
 
   /** What a rehearsal has found out about the edited handler. */
   public enum Verdict {
@@ -36,7 +36,7 @@ public final class Rehearsal {
     NOTHING_SHOWN
   }
 
-  private final HandlerRunner today;
+  private final HandlerRunner deployed;
   private final HandlerRunner edited;
 
   /** The events that could not be compared, grouped by the reason. */
@@ -59,8 +59,8 @@ public final class Rehearsal {
     static final Differences NONE = new Differences(List.of(), false);
   }
 
-  private Rehearsal(HandlerRunner today, HandlerRunner edited) {
-    this.today = today;
+  private Rehearsal(HandlerRunner deployed, HandlerRunner edited) {
+    this.deployed = deployed;
     this.edited = edited;
   }
 
@@ -70,14 +70,14 @@ public final class Rehearsal {
       throws Exception {
     ConfigurableEnvironment settings = TopicSettings.read(todaysFolder, Map.of());
     try (Sandbox database = new Sandbox(server, "100ms");
-        HandlerRunner today = new HandlerRunner(todaysFolder, settings, database);
+        HandlerRunner deployed = new HandlerRunner(todaysFolder, settings, database);
         HandlerRunner edited =
             new HandlerRunner(editedFolder, TopicSettings.read(editedFolder, Map.of()), database)) {
       database.execute(SqlResources.read("sql/test/functions.sql"));
       List<Map<String, Object>> events =
           database.jdbc.queryForList(
               LAST_EVENTS, SqlOperations.settings(settings).addValue("last", last));
-      Rehearsal rehearsal = new Rehearsal(today, edited);
+      Rehearsal rehearsal = new Rehearsal(deployed, edited);
       rehearsal.tryDeadLetters(
           database.jdbc.queryForList(
               DEAD_LETTERS,
@@ -88,13 +88,13 @@ public final class Rehearsal {
       for (Map<String, Object> event : events) {
         Differences differences = rehearsal.compare(event);
         // Every row of an event that used to be rejected is new, so a few examples are enough.
-        if (!differences.isFixed || ++fixed <= EXAMPLES) {
+        if (!differences.isFixed || ++fixed <= MAX_EXAMPLES) {
           differences.lines.forEach(line -> out.accept(event.get("id") + ": " + line));
         }
         different += differences.lines.isEmpty() ? 0 : 1;
       }
-      if (fixed > EXAMPLES) {
-        out.accept("%d more events are no longer rejected".formatted(fixed - EXAMPLES));
+      if (fixed > MAX_EXAMPLES) {
+        out.accept("%d more events are no longer rejected".formatted(fixed - MAX_EXAMPLES));
       }
       int compared = events.size() - rehearsal.skipped.values().stream().mapToInt(List::size).sum();
       out.accept(summary(different, compared, events.size()));
@@ -164,7 +164,7 @@ public final class Rehearsal {
     Effect before;
     Effect after;
     try {
-      before = effect(today, event);
+      before = effect(deployed, event);
       after = effect(edited, event);
     } catch (IllegalStateException e) {
       return skip("Skipped, because others use their rows", event, ": " + e.getMessage());

@@ -125,7 +125,7 @@ final class Runs {
   private void add(Object given, Instant at, Map<String, List<Object>> tables) {
     for (Map.Entry<String, List<?>> table : query.tables.rows(file, given).entrySet()) {
       List<Object> rows = tables.computeIfAbsent(table.getKey(), name -> new ArrayList<>());
-      table.getValue().forEach(row -> rows.add(GivenTables.arriving(row, at.minusSeconds(1))));
+      table.getValue().forEach(row -> rows.add(GivenTables.withDefaultTime(row, at.minusSeconds(1))));
     }
   }
 
@@ -137,7 +137,7 @@ final class Runs {
       List<Map<String, Object>> rows = query.events(reading);
       log.add(file.at(run.part, READ.formatted(reading.since(), rows.size())));
       queue(database, next.get("run_id"), run, rows);
-      faults.findChanged(database, run.part, KeyFaults.OF_QUERY);
+      faults.findChanged(database, run.part, KeyFaults.QUERY_KEY_CLASH);
       next = database.jdbc.queryForMap(START, parameters);
       faults.readAgain(run.part, rows, query, reading(next, run));
     }

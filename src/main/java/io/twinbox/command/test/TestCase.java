@@ -176,13 +176,13 @@ final class TestCase {
 
   private List<String> run(List<Map<String, Object>> found) {
     file.map(test.get("before"))
-        .forEach((table, rows) -> file.list(rows).forEach(row -> ask("insert_row", table, row)));
+        .forEach((table, rows) -> file.list(rows).forEach(row -> callFunction("insert_row", table, row)));
     if (runs != null) {
       current = test.get("runs");
       runs.produce(database, faults);
     }
     found.forEach(event -> put(event, test));
-    faults.findChanged(database, test, KeyFaults.OF_QUERY);
+    faults.findChanged(database, test, KeyFaults.QUERY_KEY_CLASH);
     for (Object part : file.list(test.get("events"))) {
       Map<String, Object> event =
           file.map(
@@ -199,7 +199,7 @@ final class TestCase {
               "response_headers");
       put(event, event);
     }
-    faults.findChanged(database, test, KeyFaults.OF_TEST);
+    faults.findChanged(database, test, KeyFaults.TEST_KEY_CLASH);
     List<Map<String, Object>> events =
         database.jdbc.queryForList(TAKE_EVENTS, Map.of("topic", topic));
     for (Map<String, Object> event : events) {
@@ -257,7 +257,7 @@ final class TestCase {
   private List<String> check(List<Map<String, Object>> events) {
     Deliveries deliveries = new Deliveries(file, test, sources, handler);
     deliveries.deliver(events);
-    faults.findChanged(database, test, KeyFaults.OF_HANDLER);
+    faults.findChanged(database, test, KeyFaults.HANDLER_KEY_CLASH);
     List<String> mistakes = deliveries.mistakes();
     if (mistakes.isEmpty()) {
       file.map(test.get("expect"))
@@ -272,7 +272,7 @@ final class TestCase {
   private List<String> compare(String table, List<?> rows) {
     String[] untyped = table.equals("pubsub_outbox") ? new String[] {"attributes"} : new String[0];
     List<Map<String, String>> expected =
-        rows.stream().map(row -> Rows.parse(ask("comparable_row", table, row), untyped)).toList();
+        rows.stream().map(row -> Rows.parse(callFunction("comparable_row", table, row), untyped)).toList();
     current = table;
     List<Map<String, String>> found =
         database.strings(STORED_ROWS, Map.of("table", table)).stream()
@@ -285,7 +285,7 @@ final class TestCase {
   }
 
   /** Calls a function of sql/test for a row of the test. */
-  private String ask(String function, String table, Object row) {
+  private String callFunction(String function, String table, Object row) {
     current = row;
     Map<String, Object> columns =
         Maps.transformValues(

@@ -33,7 +33,7 @@ public final class Html {
           "(?i)\\s(?:href|src|action|background)\\s*=\\s*(\"[^\"]*|'[^']*|[^\\s\"']*)\\z");
 
   /** A URL that runs no script: it has one of these schemes, or none. */
-  private static final Pattern HARMLESS_URL =
+  private static final Pattern SAFE_URL =
       Pattern.compile(
           "(?is)(https?:|mailto:|tel:|cid:|data:image/(png|gif|jpeg)|[^:]*[/?#]).*|[^:]*");
 
@@ -80,7 +80,7 @@ public final class Html {
   private static String link(Piece piece) {
     String link = piece instanceof Draft ? Format.URI.write(List.of(piece)).text() : piece.text();
     String trusted = piece.placeholder().equals(ANY) ? link : piece.outline();
-    return HARMLESS_URL.matcher(link).matches() || APP_SCHEME.matcher(trusted).lookingAt()
+    return SAFE_URL.matcher(link).matches() || APP_SCHEME.matcher(trusted).lookingAt()
         ? link
         : URL_PART.escape(link);
   }

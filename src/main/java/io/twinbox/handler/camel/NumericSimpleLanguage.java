@@ -125,11 +125,11 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
           Expression left = getLeft().createExpression(camel, condition);
           Matcher path = FIELD.matcher(getLeft().toString());
           String field = path.matches() ? path.group(1) : null;
-          Expression right = right(camel, condition);
+          Expression right = rightOperand(camel, condition);
           yield new ExpressionAdapter() {
             @Override
             public Object evaluate(Exchange exchange) {
-              return holds(
+              return isSatisfied(
                   exchange,
                   field != null && exchange.getMessage().getBody() instanceof Map<?, ?> fields
                       ? fields.get(field)
@@ -149,7 +149,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     }
 
     /** Camel reads a number with decimals as a double, which has 15 digits. */
-    private Expression right(CamelContext camel, String condition) {
+    private Expression rightOperand(CamelContext camel, String condition) {
       if (getRight() instanceof NumericExpression number && number.getNumber() instanceof Double) {
         String written = number.getToken().getText();
         if (written.equals("-")) {
@@ -162,13 +162,13 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     }
   }
 
-  private static boolean holds(
+  private static boolean isSatisfied(
       Exchange exchange, Object left, BinaryOperatorType operator, Object right) {
     return switch (operator) {
-      case NOT_EQ -> !holds(exchange, left, BinaryOperatorType.EQ, right);
-      case NOT_IN -> !holds(exchange, left, BinaryOperatorType.IN, right);
-      case NOT_RANGE -> !holds(exchange, left, BinaryOperatorType.RANGE, right);
-      case NOT_CONTAINS -> !holds(exchange, left, BinaryOperatorType.CONTAINS, right);
+      case NOT_EQ -> !isSatisfied(exchange, left, BinaryOperatorType.EQ, right);
+      case NOT_IN -> !isSatisfied(exchange, left, BinaryOperatorType.IN, right);
+      case NOT_RANGE -> !isSatisfied(exchange, left, BinaryOperatorType.RANGE, right);
+      case NOT_CONTAINS -> !isSatisfied(exchange, left, BinaryOperatorType.CONTAINS, right);
       case IN -> {
         // In 'EUR, USD', the space is not part of a value.
         Object values =
@@ -189,8 +189,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
         if (limits.length != 2) {
           throw new IllegalArgumentException("range needs two numbers, such as '1..10'");
         }
-        yield holds(exchange, left, BinaryOperatorType.GTE, limits[0])
-            && holds(exchange, left, BinaryOperatorType.LTE, limits[1]);
+        yield isSatisfied(exchange, left, BinaryOperatorType.GTE, limits[0])
+            && isSatisfied(exchange, left, BinaryOperatorType.LTE, limits[1]);
       }
       default -> compare(exchange, left, operator, right);
     };

@@ -107,7 +107,7 @@ public final class RouteSource extends ResourceSupport {
                     "Remove one, or use two steps."));
           }
           if (name.matches("uri|to") && entry.getValueNode() instanceof ScalarNode uri) {
-            checkEnds(uri, file, findings);
+            checkUriEnds(uri, file, findings);
           }
         }
         check(entry.getValueNode(), file, findings);
@@ -116,7 +116,7 @@ public final class RouteSource extends ResourceSupport {
   }
 
   /** Finds an invisible character that was pasted along with a URI. */
-  private static void checkEnds(ScalarNode uri, String file, List<Finding> findings) {
+  private static void checkUriEnds(ScalarNode uri, String file, List<Finding> findings) {
     String value = uri.getValue();
     if (value.isEmpty()) {
       findings.add(new Finding(file, line(uri), "the URI is missing", "Write one."));

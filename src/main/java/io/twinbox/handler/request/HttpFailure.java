@@ -77,10 +77,10 @@ final class HttpFailure {
     int status = response.getStatusCode();
     if (status == CONFLICT) {
       // Even the first request may have been overtaken by that of a second delivery.
-      return says(response, IN_PROGRESS)
-          || maybeBusy && !(expectsConflict || says(response, EXISTS));
+      return bodyContains(response, IN_PROGRESS)
+          || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }
-    return status >= 500 || TRY_LATER.contains(status) || maybeBusy && says(response, IN_PROGRESS);
+    return status >= 500 || TRY_LATER.contains(status) || maybeBusy && bodyContains(response, IN_PROGRESS);
   }
 
   /** Whether the service has certainly done nothing with this key. */
@@ -95,12 +95,12 @@ final class HttpFailure {
         || status == 308
         || TRY_LATER.contains(status)
         || status / 100 == 4
-            && !says(response, KNOWN_KEY)
-            && !says(response, IN_PROGRESS)
-            && !(status == CONFLICT && says(response, EXISTS));
+            && !bodyContains(response, KNOWN_KEY)
+            && !bodyContains(response, IN_PROGRESS)
+            && !(status == CONFLICT && bodyContains(response, EXISTS));
   }
 
-  private static boolean says(HttpOperationFailedException response, Pattern words) {
+  private static boolean bodyContains(HttpOperationFailedException response, Pattern words) {
     return response.getResponseBody() != null && words.matcher(response.getResponseBody()).find();
   }
 

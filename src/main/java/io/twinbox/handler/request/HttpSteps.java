@@ -27,7 +27,7 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 /** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
 public final class HttpSteps {
 
-  private static final Pattern NAMES_CONFLICT =
+  private static final Pattern ACCEPTS_409 =
       Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
   private static final Pattern OWN_CLIENT =
       Pattern.compile("(?i)[?&](http-?Client|client-?Builder)=");
@@ -95,7 +95,7 @@ public final class HttpSteps {
 
   private static Watcher request(CamelContext camel, String endpoint) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
-    boolean expectsConflict = NAMES_CONFLICT.matcher(uri).find();
+    boolean expectsConflict = ACCEPTS_409.matcher(uri).find();
     boolean ownClient = OWN_CLIENT.matcher(uri).find();
     return uri.startsWith("http")
         ? exchange ->

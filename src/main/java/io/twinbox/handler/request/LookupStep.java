@@ -90,7 +90,7 @@ public final class LookupStep implements Processor {
       row.putAll(columns);
       rows.add(row);
     }
-    Object result = selectsOne ? only(rows) : rows;
+    Object result = selectsOne ? singleResult(rows) : rows;
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
       exchange.getMessage().setBody(result);
@@ -123,7 +123,7 @@ public final class LookupStep implements Processor {
   }
 
   /** As in Camel: the row, or its value if it has one column. */
-  private static Object only(List<Map<String, Object>> rows) {
+  private static Object singleResult(List<Map<String, Object>> rows) {
     if (rows.size() > 1) {
       throw new IllegalStateException(
           "The statement has found %d rows, and SelectOne takes at most one"

@@ -46,14 +46,14 @@ public final class Lookups {
   record Lookup(String values, String rows) {}
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String OTHER_VALUES =
+  private static final String LOOKUP_CHANGED =
       "A lookup of the call has other values than in an earlier attempt, and finds other rows. That"
           + " attempt may have taken effect, so the call is not repeated. Look at the service, make the missing requests by hand, and run call-answer";
 
   private final Database database;
   private final Map<String, Lookup> used = new HashMap<>();
   private final Map<String, Lookup> notYetKept = new HashMap<>();
-  private final Set<String> keptInVain = new HashSet<>();
+  private final Set<String> unconfirmed = new HashSet<>();
   private final Map<String, Integer> runs = new HashMap<>();
   private Map<String, Lookup> earlier;
   private boolean mayTakeOtherPath;
@@ -72,7 +72,7 @@ public final class Lookups {
               ? kept
               : new Lookup(values, database.query(query));
       if (kept != null && !kept.rows.equals(lookup.rows)) {
-        throw new RetryException(Retry.NEVER, OTHER_VALUES);
+        throw new RetryException(Retry.NEVER, LOOKUP_CHANGED);
       }
       used.put(name, lookup);
       notYetKept.put(name, lookup);
@@ -103,20 +103,20 @@ public final class Lookups {
   void keep() {
     if (!notYetKept.isEmpty()) {
       database.keep(JSON.valueToTree(notYetKept).toString());
-      keptInVain.addAll(notYetKept.keySet());
+      unconfirmed.addAll(notYetKept.keySet());
       notYetKept.clear();
     }
   }
 
   /** Notes that a request may have taken effect, so the rows before it have to stay. */
   void confirm() {
-    keptInVain.clear();
+    unconfirmed.clear();
   }
 
   /** After a failure, lets the next attempt read again what no such request depends on. */
   void release() {
-    if (!keptInVain.isEmpty()) {
-      database.release(keptInVain);
+    if (!unconfirmed.isEmpty()) {
+      database.release(unconfirmed);
     }
   }
 }
