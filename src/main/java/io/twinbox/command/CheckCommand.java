@@ -1,6 +1,5 @@
 package io.twinbox.command;
 
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.command.reconcile.TotalsCheck;
@@ -12,6 +11,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.files.MisnamedFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

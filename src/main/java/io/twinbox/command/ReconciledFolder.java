@@ -1,6 +1,5 @@
 package io.twinbox.command;
 
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.TotalsFiles;
@@ -9,6 +8,7 @@ import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.SourceEvents;

@@ -176,7 +176,8 @@ final class TestCommand implements Callable<Integer> {
                   : new Tables(server, folder),
           local != null && hasQuery && !bigQuery ? localBigQuery() : Map.of());
     } catch (Exception | LinkageError | StackOverflowError e) {
-      return List.of(new Result(LOAD_TEST_NAME, List.of(FolderFailure.describe(folder, e, environment))));
+      return List.of(
+          new Result(LOAD_TEST_NAME, List.of(FolderFailure.describe(folder, e, environment))));
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.twinbox.consume;
 
-import io.twinbox.handler.camel.WatchedStep;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -9,13 +8,12 @@ import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.camel.WatchedStep;
 import java.io.IOException;
-import org.apache.camel.AsyncCallback;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
 import org.apache.camel.model.UnmarshalDefinition;
 import org.apache.camel.spi.InterceptStrategy;
-import org.apache.camel.support.processor.DelegateAsyncProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;

@@ -1,11 +1,9 @@
 package io.twinbox.consume;
 
-import io.twinbox.handler.camel.WatchedStep.Watcher;
 import io.twinbox.handler.camel.WatchedStep;
-import org.apache.camel.AsyncCallback;
+import io.twinbox.handler.camel.WatchedStep.Watcher;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
-import org.apache.camel.support.processor.DelegateAsyncProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 

@@ -1,6 +1,5 @@
 package io.twinbox.consume;
 
-import io.twinbox.handler.camel.WatchedStep;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
@@ -16,9 +15,8 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.twinbox.config.TracesSwitch;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.camel.WatchedStep;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.apache.camel.AsyncCallback;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.NamedNode;
@@ -28,7 +26,6 @@ import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.spi.RoutePolicy;
 import org.apache.camel.spi.RoutePolicyFactory;
 import org.apache.camel.support.RoutePolicySupport;
-import org.apache.camel.support.processor.DelegateAsyncProcessor;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.jdbc.core.JdbcTemplate;

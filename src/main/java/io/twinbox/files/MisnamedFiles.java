@@ -1,13 +1,13 @@
 package io.twinbox.files;
 
-import java.util.stream.Stream;
-import java.util.Locale;
 import io.twinbox.errors.Finding;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds files that look like one that Twinbox reads, but have another name. Most of these files are

@@ -101,7 +101,9 @@ public final class TotalsReconciler {
     BigQueryTotals bigQuery = new BigQueryTotals(pair.bigQuery(), settings, since, until, limit);
     Columns columns = Columns.of(pair, bigQuery.columns(), postgres.columns());
     QueryJob job = bigQuery.job();
-    job.announceCost(report, leftToday < perQuery ? "What is left of " + DAILY_LIMIT_SETTING : QUERY_LIMIT_SETTING);
+    job.announceCost(
+        report,
+        leftToday < perQuery ? "What is left of " + DAILY_LIMIT_SETTING : QUERY_LIMIT_SETTING);
     Long billed = job.run(report);
     bytesBilled = billed == null ? limit : billed;
     Comparison comparison = new Comparison(jdbc, pair.name(), columns);

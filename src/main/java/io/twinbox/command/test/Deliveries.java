@@ -72,7 +72,8 @@ final class Deliveries {
       if (error.isBlank()) {
         throw file.mistake(test, "`error` is empty. Write a part of the error that you expect");
       }
-      if (!mistakes.removeIf(rejection -> containsError(rejection, error)) && wrongRequests.isEmpty()) {
+      if (!mistakes.removeIf(rejection -> containsError(rejection, error))
+          && wrongRequests.isEmpty()) {
         mistakes.add(file.at(test.get("error"), "no event is rejected with this error"));
       }
     }

@@ -179,7 +179,8 @@ public final class GivenRows {
             Maps.transformValues(
                 given,
                 rows ->
-                    Rows.text(rows.stream().map(r -> GivenTables.withDefaultTime(r, arrival)).toList())));
+                    Rows.text(
+                        rows.stream().map(r -> GivenTables.withDefaultTime(r, arrival)).toList())));
     return events(all).size() > events(all.again(from, null)).size();
   }
 

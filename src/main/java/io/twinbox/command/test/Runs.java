@@ -125,7 +125,9 @@ final class Runs {
   private void add(Object given, Instant at, Map<String, List<Object>> tables) {
     for (Map.Entry<String, List<?>> table : query.tables.rows(file, given).entrySet()) {
       List<Object> rows = tables.computeIfAbsent(table.getKey(), name -> new ArrayList<>());
-      table.getValue().forEach(row -> rows.add(GivenTables.withDefaultTime(row, at.minusSeconds(1))));
+      table
+          .getValue()
+          .forEach(row -> rows.add(GivenTables.withDefaultTime(row, at.minusSeconds(1))));
     }
   }
 

@@ -176,7 +176,9 @@ final class TestCase {
 
   private List<String> run(List<Map<String, Object>> found) {
     file.map(test.get("before"))
-        .forEach((table, rows) -> file.list(rows).forEach(row -> callFunction("insert_row", table, row)));
+        .forEach(
+            (table, rows) ->
+                file.list(rows).forEach(row -> callFunction("insert_row", table, row)));
     if (runs != null) {
       current = test.get("runs");
       runs.produce(database, faults);
@@ -272,7 +274,9 @@ final class TestCase {
   private List<String> compare(String table, List<?> rows) {
     String[] untyped = table.equals("pubsub_outbox") ? new String[] {"attributes"} : new String[0];
     List<Map<String, String>> expected =
-        rows.stream().map(row -> Rows.parse(callFunction("comparable_row", table, row), untyped)).toList();
+        rows.stream()
+            .map(row -> Rows.parse(callFunction("comparable_row", table, row), untyped))
+            .toList();
     current = table;
     List<Map<String, String>> found =
         database.strings(STORED_ROWS, Map.of("table", table)).stream()

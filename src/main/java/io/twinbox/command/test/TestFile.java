@@ -1,22 +1,19 @@
 package io.twinbox.command.test;
 
 import com.google.common.base.Joiner;
-import io.twinbox.errors.Finding;
-import io.twinbox.files.MisnamedFiles;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.files.MisnamedFiles;
 import io.twinbox.files.TopicFile;
 import io.twinbox.files.YamlLimits;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;

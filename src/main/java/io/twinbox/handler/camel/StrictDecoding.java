@@ -3,11 +3,8 @@ package io.twinbox.handler.camel;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import org.apache.camel.AsyncCallback;
-import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
 import org.apache.camel.support.ExchangeHelper;
-import org.apache.camel.support.processor.DelegateAsyncProcessor;
 
 /** Rejects invalid bytes, which Camel would replace with U+FFFD. */
 public final class StrictDecoding {
@@ -25,7 +22,8 @@ public final class StrictDecoding {
         step,
         exchange -> {
           if (exchange.getMessage().getBody() instanceof byte[] bytes) {
-            decode(bytes, charset == null ? ExchangeHelper.getCharset(exchange) : charset, "The body");
+            decode(
+                bytes, charset == null ? ExchangeHelper.getCharset(exchange) : charset, "The body");
           }
         });
   }

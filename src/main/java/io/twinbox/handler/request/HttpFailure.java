@@ -80,7 +80,9 @@ final class HttpFailure {
       return bodyContains(response, IN_PROGRESS)
           || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }
-    return status >= 500 || TRY_LATER.contains(status) || maybeBusy && bodyContains(response, IN_PROGRESS);
+    return status >= 500
+        || TRY_LATER.contains(status)
+        || maybeBusy && bodyContains(response, IN_PROGRESS);
   }
 
   /** Whether the service has certainly done nothing with this key. */

@@ -1,16 +1,13 @@
 package io.twinbox.handler.request;
 
-import io.twinbox.handler.camel.WatchedStep.Watcher;
-import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.WatchedStep;
+import io.twinbox.handler.camel.WatchedStep.Watcher;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.apache.camel.AsyncCallback;
 import org.apache.camel.CamelContext;
-import org.apache.camel.Exchange;
 import org.apache.camel.NamedNode;
-import org.apache.camel.Processor;
 import org.apache.camel.component.http.HttpComponent;
 import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.RouteDefinition;
@@ -20,7 +17,6 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.spi.annotations.Component;
 import org.apache.camel.support.EndpointHelper;
-import org.apache.camel.support.processor.DelegateAsyncProcessor;
 import org.apache.hc.client5.http.impl.ChainElement;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
@@ -73,7 +69,8 @@ public final class HttpSteps {
   }
 
   private static Watcher onlyInCalls(Watcher watcher) {
-    return exchange -> RequestSequence.of(exchange) == null ? Watcher.NOTHING : watcher.before(exchange);
+    return exchange ->
+        RequestSequence.of(exchange) == null ? Watcher.NOTHING : watcher.before(exchange);
   }
 
   private static Watcher watcher(CamelContext camel, NamedNode step) {
