@@ -112,7 +112,7 @@ class ProduceProcessTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void aRunThatIsKilledAndRepeatedQueuesEachEventOnce() {
     addRows(0, 2_000, "");
     // After its first page, the run waits for the quota.
