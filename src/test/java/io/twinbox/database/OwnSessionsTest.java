@@ -2,6 +2,7 @@ package io.twinbox.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
@@ -44,7 +45,7 @@ class OwnSessionsTest extends TwinboxTest {
   }
 
   @Test
-  void aCommitInAnotherConnectionsSessionFailsInsteadOfRunningItsRollback() throws Exception {
+  void aCommitNeverRunsAnotherConnectionsRollback() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
         Connection committing = ownSessions(pooler.url()).getConnection();
         Connection rollingBack = ownSessions(pooler.url()).getConnection()) {
@@ -58,15 +59,19 @@ class OwnSessionsTest extends TwinboxTest {
       rollingBack.rollback();
 
       // PgBouncer hands out the session that was given back last.
-      assertThatThrownBy(
+      Throwable failure =
+          catchThrowable(
               () -> {
                 on(committing).execute("INSERT INTO effect VALUES ('paid')");
                 committing.commit();
-              })
-          .matches(SqlState::isTransient, "uses up no attempt")
-          .extracting(Causes::describe)
-          .asString()
-          .contains("pooler");
+              });
+
+      // From 1.21 on, PgBouncer can prepare the statement in the other session.
+      assertThat(effects()).as("what is committed").hasSize(failure == null ? 1 : 0);
+      if (failure != null) {
+        assertThat(failure).matches(SqlState::isTransient, "uses up no attempt");
+        assertThat(Causes.describe(failure)).contains("pooler");
+      }
     }
   }
 
