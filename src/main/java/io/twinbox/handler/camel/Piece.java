@@ -56,6 +56,12 @@ sealed interface Piece {
           ? number.toPlainString()
           : text;
     }
+
+    /** A variable that collects items starts empty, and must not hide how they begin. */
+    @Override
+    public String outline() {
+      return text.isEmpty() && !source.startsWith("${body") ? "" : "_";
+    }
   }
 
   /** A value that the route has passed through URLEncoder, as it had to in 0.3.0. */
