@@ -148,7 +148,7 @@ public final class TemplateCheck {
     note(
         step,
         what + " works on a template whose values are not escaped yet",
-        "Apply it to the values instead, or to ${body} after a `setBody`.");
+        "Make the template the body with `setBody` first, or apply functions to its values.");
   }
 
   private void note(ProcessorDefinition<?> step, String problem, String remedy) {

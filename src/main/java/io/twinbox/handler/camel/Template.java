@@ -104,8 +104,9 @@ public final class Template extends ExpressionAdapter {
       String array = List.copyOf(items).toString();
       return new Value(array, array, node.source);
     }
+    Object object = value instanceof Number && texts.buildsKey() ? text : value;
     return Objects.requireNonNullElseGet(
-        texts.find(value), () -> new Value(Objects.toString(text, ""), value, node.source));
+        texts.find(value), () -> new Value(Objects.toString(text, ""), object, node.source));
   }
 
   private static final class Parser extends SimpleExpressionParser {

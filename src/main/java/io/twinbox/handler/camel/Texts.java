@@ -57,7 +57,9 @@ public final class Texts {
         });
   }
 
-  /** Returns an expression that leaves JSON unescaped, because a key is made of its result. */
+  /**
+   * A key is made of the result, so its JSON is not escaped yet, and its numbers keep exponents.
+   */
   public static Expression forKey(Expression original) {
     return wrap(
         original,
@@ -107,6 +109,10 @@ public final class Texts {
   /** Returns null for anything that no template has made. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
+  }
+
+  boolean buildsKey() {
+    return buildsKey;
   }
 
   boolean isJson(Object value) {

@@ -19,8 +19,12 @@ import org.apache.camel.model.language.ExpressionDefinition;
 /** What a call's steps put into headers, variables and properties, named as "variable.name". */
 public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
+  /** The name of the whole body, as opposed to one of its fields. */
+  static final String BODY = "body";
+
   private static final Pattern REFERENCE =
-      Pattern.compile("\\b(?:body|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
+      Pattern.compile(
+          "\\b(?:body\\[?|(variable|header|exchangeProperty)(?:s|As)?[.:\\[(]'?([\\w-]+))");
 
   private static final Map<String, Format> URL_HEADERS =
       Map.of(
@@ -58,6 +62,9 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
                 names.add(set.getKey());
                 names.addAll(readBy(set.getValue()));
               });
+      if (names.contains(BODY)) {
+        steps.forEach(step -> Steps.body(step).forEach(body -> names.addAll(readBy(body))));
+      }
     }
     return names;
   }
@@ -82,9 +89,12 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     return readBy(text.isEmpty() ? "" : value.getLanguage() + "." + text);
   }
 
-  /** The body is among them too, under a name that no step sets. */
   public static List<String> readBy(String expression) {
-    return REFERENCE.matcher(expression).results().map(n -> n.group(1) + "." + n.group(2)).toList();
+    return REFERENCE
+        .matcher(expression)
+        .results()
+        .map(name -> name.group(1) == null ? name.group() : name.group(1) + "." + name.group(2))
+        .toList();
   }
 
   /** Returns the functions that put values into a template. */

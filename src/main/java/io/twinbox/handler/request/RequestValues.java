@@ -42,7 +42,7 @@ final class RequestValues {
     Set<String> ofKeys = assignments.usedInKeys();
     for (ProcessorDefinition<?> step : steps) {
       Steps.assignments(step).forEach((name, value) -> prepare(name, value, ofKeys.contains(name)));
-      Steps.body(step).forEach(this::prepareBody);
+      Steps.body(step).forEach(body -> prepareBody(body, ofKeys.contains(Assignments.BODY)));
     }
   }
 
@@ -73,7 +73,7 @@ final class RequestValues {
                     texts.escape(isOneValue ? texts.alone(text) : text, any -> format)));
   }
 
-  private void prepareBody(ExpressionDefinition value) {
+  private void prepareBody(ExpressionDefinition value, boolean isOfKey) {
     if (Steps.text(value).isEmpty()) {
       return;
     }
@@ -89,7 +89,7 @@ final class RequestValues {
         body -> {
           Expression escaped =
               Texts.afterwards(
-                  body,
+                  isOfKey ? Texts.forKey(body) : body,
                   (texts, text) -> texts.escape(asTemplate.apply(texts, text), this::formatOfBody));
           return hasFormat ? Texts.evenInHandler(escaped) : escaped;
         });

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A message's value stays a value, however the route builds its request. */
 class RequestValuesTest extends CallRouteFixture {
@@ -169,6 +170,13 @@ class RequestValuesTest extends CallRouteFixture {
         """);
     run("INV-1", Map.of(), false);
     assertThat(request().body()).isEqualTo("{\"a\": \"\\\"\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"body := {\"a\": \"$V\"}", "a := {\"a\": \"$V\"} ;; body := $A"})
+  void aBodyThatAKeyIsMadeOfKeepsTheExponentOfANumber(String steps) {
+    assertThat(send(steps + " ;; Idempotency-Key := k/${body}", "0.00000025").key())
+        .isEqualTo("k/{\"a\": \"2.5E-7\"}");
   }
 
   @Test
