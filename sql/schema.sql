@@ -317,6 +317,8 @@ CREATE TABLE twinbox_audit (
   name text,
   -- The keys of the stored messages in ids. Their rows are deleted when they take effect, and nothing knows those ids then.
   keys text[],
+  -- The groups of failures that the operator has named. They tell a repeated repair from a misspelled one.
+  groups text[] DEFAULT string_to_array(NULLIF(current_setting('twinbox.groups'::text, true), ''::text), ','::text),
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();

@@ -2,8 +2,10 @@
 WITH asked AS (
   SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
 )
--- A group that is gone may have been repaired. One that still has members belongs to somebody else.
-SELECT EXISTS (SELECT FROM asked WHERE id ~ :group AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
+-- A group that still has members belongs to somebody else.
+SELECT EXISTS (SELECT FROM asked
+               WHERE EXISTS (SELECT FROM twinbox_audit WHERE asked.id = ANY (groups))
+                 AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
     OR CASE :side
          WHEN 'outbox' THEN EXISTS (SELECT FROM asked, outbox_origin(twinbox_uuid(id)) WHERE :topic IN (topic_name, '') AND topic_name IS NOT NULL)
          ELSE EXISTS (

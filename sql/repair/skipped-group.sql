@@ -8,4 +8,4 @@ SELECT coalesce(
    FROM twinbox_failure
    WHERE group_id = :ids
    LIMIT 1),
-  'this group is empty. Its members are repaired, or have another error or state now. failures lists the current groups')
+  'this group is empty. Its members are repaired, or have another error or state now, or its id is misspelled. failures lists the current groups')

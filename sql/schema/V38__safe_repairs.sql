@@ -2,14 +2,16 @@
 
 -- ALTER locks only the view. LOCK would lock all its tables, the outbox among them.
 SELECT twinbox_lock_with_retries(
-  'ALTER VIEW twinbox_failure RESET (security_barrier); LOCK transactional_inbox_dead_letter, transactional_inbox_call IN ACCESS EXCLUSIVE MODE');
+  'ALTER VIEW twinbox_failure RESET (security_barrier); LOCK transactional_inbox_dead_letter, transactional_inbox_call, twinbox_audit IN ACCESS EXCLUSIVE MODE');
 
 ALTER TABLE transactional_inbox_call ADD final_error text, ADD partly_done boolean NOT NULL DEFAULT false, ADD answered_group text;
 ALTER TABLE transactional_inbox_dead_letter ADD waited_at timestamptz;
+ALTER TABLE twinbox_audit ADD groups text[] DEFAULT string_to_array(nullif(current_setting('twinbox.groups', true), ''), ',');
 
 COMMENT ON COLUMN transactional_inbox_call.final_error IS 'The error that has left a call at most once to an operator. A replay keeps it.';
 COMMENT ON COLUMN transactional_inbox_call.partly_done IS 'A request has succeeded, and the call went on or failed. Starting over would repeat that request.';
 COMMENT ON COLUMN transactional_inbox_call.answered_group IS 'The group of failures in which an operator has first answered it. call-answer still takes that id.';
+COMMENT ON COLUMN twinbox_audit.groups IS 'The groups of failures that the operator has named. They tell a repeated repair from a misspelled one.';
 COMMENT ON COLUMN transactional_inbox_dead_letter.waited_at IS 'Equals last_dead_at if the last attempt has only waited for a lock.';
 
 CREATE FUNCTION inbox_read_old_error()

@@ -4,6 +4,9 @@ import io.twinbox.database.SqlResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
@@ -14,7 +17,13 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
  */
 record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
-  private static final String GROUP = "^group-[0-9a-f]{1,12}$";
+  private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
+
+  /** Returns the groups of failures among a repair's ids, separated by commas. */
+  static String groupsIn(Map<String, String> arguments) {
+    String ids = arguments.get("id") + "," + arguments.get("ids");
+    return GROUP.matcher(ids).results().map(MatchResult::group).collect(Collectors.joining(","));
+  }
 
   /**
    * @param parameters those of the repair's statement
@@ -36,7 +45,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
           : nothingMatches(jdbc, parameters, repair);
     }
     String part = repair.startsWith("outbox") ? "outbox" : "inbox";
-    parameters.addValue("asked", asked).addValue("side", part).addValue("group", GROUP);
+    parameters.addValue("asked", asked).addValue("side", part);
     List<String> notes = new ArrayList<>(skipped(jdbc, parameters, part));
     boolean skipped = !notes.isEmpty();
     notes.addAll(
@@ -99,7 +108,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     long more = (Long) first.get(0).get("count") - first.size();
     List<String> lines = new ArrayList<>();
     for (String id : part.equals("inbox") ? disambiguate(jdbc, parameters, ids) : ids) {
-      if (id.matches(GROUP)) {
+      if (GROUP.matcher(id).matches()) {
         String why =
             jdbc.queryForObject(
                 SqlResources.read("sql/repair/skipped-group.sql"),

@@ -121,6 +121,7 @@ class RepairTargetTest extends CommandTestBase {
   void aRepeatedRepairSucceedsButOneWhoseIdsAreUnknownFails() throws IOException {
     deadLetter(jdbc, "ledger");
     String group = rows("failures", "group").get(0);
+    repair("inbox-replay --ids=" + group);
     // As consume does after a replay.
     jdbc.execute(
         "DELETE FROM transactional_inbox_dead_letter; INSERT INTO transactional_inbox VALUES ('ledger', 'E1')");
@@ -134,7 +135,7 @@ class RepairTargetTest extends CommandTestBase {
       repair("inbox-replay --ids=" + id);
     }
     assertThat(err.toString()).contains("this group is empty");
-    for (String id : List.of("2", "E2", event)) {
+    for (String id : List.of("2", "E2", event, "group-0123456789ab")) {
       assertThat(commit("inbox-discard --ids=" + id)).as(id).isOne();
     }
   }
