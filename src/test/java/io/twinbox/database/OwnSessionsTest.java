@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ class OwnSessionsTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void aCommitNeverRunsAnotherConnectionsRollback() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
         Connection committing = ownSessions(pooler.url()).getConnection();
@@ -82,6 +84,7 @@ class OwnSessionsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"server_round_robin = 0", "server_round_robin = 1"})
+  @Tag("slow")
   void transactionModeIsRefusedInWhateverOrderSessionsAreHandedOut(String order) throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", order)) {
       DataSource database = ownSessions(pooler.url());
@@ -94,6 +97,7 @@ class OwnSessionsTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void sessionModeNeedsNoSpareSession() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", "max_db_connections = 1");
         Connection only = ownSessions(pooler.url()).getConnection()) {
