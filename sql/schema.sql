@@ -225,6 +225,10 @@ CREATE TABLE transactional_inbox_call (
   partly_done boolean NOT NULL DEFAULT false,
   -- The group of failures in which an operator has first answered it. call-answer still takes that id.
   answered_group text,
+  -- Whether the call may have been made before a restore. No request is made until a repair has set it to settled. recent:
+  -- the service still knows its key. old: its key can be looked up at the service. unclear: it may have had another key, or
+  -- a waiver.
+  doubt text,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();
@@ -238,6 +242,14 @@ CREATE TABLE transactional_inbox_consumer (
   new_seen_at timestamptz,
   -- When a process of 0.5.0 or earlier, which ignores a pause, was last seen.
   old_seen_at timestamptz,
+  -- When its first process started. NULL if that was one of 0.6.0 or earlier, before the upgrade.
+  began_at timestamptz DEFAULT now(),
+  -- Its twinbox.consume.repeat-call, or NULL if it is not known to make calls.
+  repeat_call interval,
+  route_version text,
+  files_version text,
+  -- Since when it has had this route_version and files_version.
+  call_changed_at timestamptz,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
@@ -292,6 +304,7 @@ END)) WHERE discarded_at IS NULL;
 CREATE INDEX transactional_inbox_dead_letter_order ON transactional_inbox_dead_letter (consumer, ordering_key, id) WHERE ordering_key IS NOT NULL AND discarded_at IS NULL;
 CREATE INDEX transactional_inbox_dead_letter_replay ON transactional_inbox_dead_letter (consumer, id) WHERE replay;
 CREATE TRIGGER transactional_inbox_dead_letter_note_failure BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_note_failure();
+CREATE TRIGGER transactional_inbox_dead_letter_pass_on_doubt AFTER DELETE ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_pass_on_doubt();
 CREATE TRIGGER transactional_inbox_dead_letter_read_old_error BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_read_old_error();
 
 -- How often the handler has failed for a message so far, over all pods.
@@ -322,6 +335,24 @@ CREATE TABLE twinbox_audit (
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();
+
+-- Which database this is, and whether it is held. A backup takes the row along, so a restored copy no longer fits it.
+CREATE TABLE twinbox_database (
+  id boolean NOT NULL DEFAULT true,
+  instance text,
+  tables text,
+  server text,
+  timeline text,
+  -- When consume or dispatch last worked here. It stands still during a hold, so it is then a time just before the backup,
+  -- or NULL if that is unknown.
+  active_at timestamptz,
+  held_at timestamptz,
+  cause text,
+  -- The consumers for which inbox-restore has ended this hold.
+  released text[] NOT NULL DEFAULT '{}'::text[],
+  CONSTRAINT twinbox_database_pkey PRIMARY KEY (id),
+  CONSTRAINT twinbox_database_one_row CHECK (id)
+);
 
 -- The keys of erased events for consumers with their own twinbox.consume.key. They cannot be computed once the payload is
 -- gone.
@@ -363,7 +394,16 @@ CREATE TABLE twinbox_process (
   seen_at timestamptz NOT NULL DEFAULT now(),
   -- The pause for which the process has finished all its work.
   confirmed uuid,
+  -- Counts the renewals of this row. NULL if the process ignores a hold.
+  beat bigint,
   CONSTRAINT twinbox_process_pkey PRIMARY KEY (id)
+);
+
+-- Each restore of this database. An event from before doubt_until may have had effects that the database has lost.
+CREATE TABLE twinbox_restore (
+  backup timestamptz NOT NULL,
+  doubt_until timestamptz NOT NULL,
+  CONSTRAINT twinbox_restore_pkey PRIMARY KEY (doubt_until, backup)
 );
 
 -- The twinbox.maintain.payload-retention of each maintain. If several have the same topic, its payloads are kept for the
@@ -581,6 +621,20 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;
 
+-- Has a row while the database is held: consume and dispatch begin nothing, because they could repeat or skip events.
+CREATE VIEW twinbox_hold AS
+SELECT held_at, active_at AS backup, cause, released,
+       CASE cause
+         WHEN 'copy' THEN 'The database is a copy, as after a recovery, a clone, a dump or a move'
+         WHEN 'timeline' THEN 'The database has been recovered or has failed over, and no running process has confirmed that it lost nothing'
+         WHEN 'lost heartbeat' THEN 'The database has gone back in time: it has lost the heartbeat of a running process'
+         WHEN 'lost work' THEN 'The database has gone back in time: it has lost an event or a call of a running process'
+         ELSE 'The command restore has begun'
+       END AS why,
+       'Run restore, which begins with a dry run (docs/restore.md)' AS advice
+FROM twinbox_database
+WHERE held_at IS NOT NULL;
+
 -- Each pause, with how many processes have confirmed it, and those that have not. One that has been silent for a minute
 -- counts as ended.
 CREATE VIEW twinbox_pause_status AS
@@ -616,6 +670,19 @@ FROM twinbox_pause AS p;
 --   to wait for an earlier one of its ordering key.
 --   Defined in V15, V34.
 
+-- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
+--   Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
+--   of all these messages, and also if they were settled.
+--   Defined in V41.
+
+-- call_doubt_advice(its_consumer text) RETURNS text
+--   Says which of the service's records the command call-settle needs.
+--   Defined in V41.
+
+-- call_doubt_reason(doubt text) RETURNS text
+--   The error of a message whose call is in doubt, or NULL if it is not.
+--   Defined in V41.
+
 -- call_files_changed(its_consumer text, its_key text, its_files text) RETURNS boolean
 --   Follows call_begin in its transaction. Records the attempt's files, unless an earlier one is open, and returns whether
 --   that had others.
@@ -638,7 +705,12 @@ FROM twinbox_pause AS p;
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
 --   Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
 --   whose outcome is unknown. Skips calls of which a request has succeeded.
---   Defined in V7, V9, V38.
+--   Defined in V7, V9, V38, V41.
+
+-- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
+--   Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
+--   keeps its key, and a waiver that it has.
+--   Defined in V41.
 
 -- call_start_over(ids bigint[], reason text) RETURNS bigint
 --   As call_repeat with never_made, but also repeats the requests that have succeeded.
@@ -665,6 +737,20 @@ FROM twinbox_pause AS p;
 -- inbox_discard_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
 
+-- inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean) RETURNS bigint
+--   Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event.
+--   are_fresh: they are from Pub/Sub, not from an outbox.
+--   Defined in V41.
+
+-- inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz) RETURNS timestamptz
+--   The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
+--   outbox_doubt. Returns the earliest time at which it may have had an effect, or NULL if it is not in doubt.
+--   Defined in V41.
+
+-- inbox_doubt_until(its_consumer text) RETURNS timestamptz
+--   Events from before this time are in doubt. NULL if there was no restore, or the consumer began long after it.
+--   Defined in V41.
+
 -- inbox_erase_discarded(its_consumer text, retention interval) RETURNS bigint
 --   Erases a batch of messages that were discarded longer ago than the retention.
 --   Defined in V10.
@@ -683,6 +769,10 @@ FROM twinbox_pause AS p;
 --   A consumer's stored messages for a list of ids and groups of failures. The id of a stored message may be of any
 --   consumer. name is the id or, if there is none, what was given.
 --   Defined in V20, V28.
+
+-- inbox_has_random_id(attributes json) RETURNS boolean
+--   Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
+--   Defined in V41.
 
 -- inbox_is_postponed(due_at timestamptz) RETURNS boolean
 --   Whether a stored message is due later than any retry would be, Retry-After included.
@@ -724,6 +814,11 @@ FROM twinbox_pause AS p;
 -- inbox_note_old_process() RETURNS trigger
 --   Defined in V36.
 
+-- inbox_pass_on_doubt() RETURNS trigger
+--   Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
+--   and its row is deleted just before its handler runs.
+--   Defined in V41.
+
 -- inbox_read_old_error() RETURNS trigger
 --   Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
 --   Defined in V38.
@@ -735,7 +830,7 @@ FROM twinbox_pause AS p;
 -- inbox_replay(consumer text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 10000, who text DEFAULT NULL::text) RETURNS TABLE(requested bigint, more boolean)
 -- inbox_replay(ids bigint[], reason text) RETURNS bigint
 --   Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
---   Defined in V4, V5.
+--   Defined in V4, V5, V41.
 
 -- inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
@@ -764,6 +859,10 @@ FROM twinbox_pause AS p;
 --   tried again a minute or two later, and is a dead letter after the last attempt.
 --   Defined in V6.
 
+-- inbox_time(attributes json, name text) RETURNS timestamptz
+--   The time in an attribute of a stored message, or NULL. One that cannot be read counts as long ago.
+--   Defined in V41.
+
 -- inbox_wake_next() RETURNS trigger
 --   Makes the next message of an ordering key due when the one before it has taken effect or is discarded.
 --   Defined in V6.
@@ -782,6 +881,10 @@ FROM twinbox_pause AS p;
 
 -- outbox_discard_ids(ids uuid[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
+
+-- outbox_doubt(since timestamptz) RETURNS jsonb
+--   The attribute of an event that may have been sent before, at this time or later. None for NULL.
+--   Defined in V41.
 
 -- outbox_erase_event(event uuid) RETURNS void
 --   A step of twinbox_erase.
@@ -917,7 +1020,7 @@ FROM twinbox_pause AS p;
 --   Defined in V31.
 
 -- pubsub_outbox_enqueue() RETURNS trigger
---   Defined in V1, V5, V12, V25.
+--   Defined in V1, V5, V12, V25, V41.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
@@ -956,6 +1059,16 @@ FROM twinbox_pause AS p;
 -- twinbox_audit_describe() RETURNS trigger
 --   Defined in V20, V36.
 
+-- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
+--   Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
+--   says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
+--   Defined in V41.
+
+-- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
+--   Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
+--   heartbeat or lost nothing. The finding operator holds it in any case. Returns whether it is held.
+--   Defined in V41.
+
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
 --   A step of twinbox_resolve. How to write each reading of an ambiguous id.
 --   Defined in V28.
@@ -969,6 +1082,11 @@ FROM twinbox_pause AS p;
 --   The events from BigQuery that a topic has with the same payload as another topic of the consumer, and that the consumer
 --   would take for new ones.
 --   Defined in V27.
+
+-- twinbox_end_hold(began timestamptz, its_consumer text, reason text) RETURNS bigint
+--   Ends the hold that began at this time, for all or for one consumer. The last of those that ran at the backup or later
+--   ends it for all.
+--   Defined in V41.
 
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   The same with the consumer's recorded key, as 0.5.0 calls it.
@@ -1001,6 +1119,10 @@ FROM twinbox_pause AS p;
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
 --   Returns the consumer's pause, and makes twinbox_resume wait until this transaction has ended.
 --   Defined in V36.
+
+-- twinbox_is_held(its_consumer text) RETURNS boolean
+--   Whether a consumer is held, or is about to be, because a dump was restored since the last check.
+--   Defined in V41.
 
 -- twinbox_lock_with_retries(lock_statement text) RETURNS void
 --   For migrations. Tries LOCK statements again and again, because services queue up behind one that waits.
@@ -1051,6 +1173,10 @@ FROM twinbox_pause AS p;
 --   Ends a pause. Returns 0 if there was none.
 --   Defined in V36.
 
+-- twinbox_server(OUT server text, OUT timeline text) RETURNS record
+--   Identifies the server and its timeline. Each is NULL if a managed service refuses to tell.
+--   Defined in V41.
+
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
 --   A step of twinbox_readings. What ids could mean, with their prefix and without.
 --   Defined in V28.
@@ -1058,6 +1184,10 @@ FROM twinbox_pause AS p;
 -- twinbox_split(ids text) RETURNS SETOF text
 --   The parts of a list. Only NULL has none, so that a lone comma is not taken for no list, which may mean all.
 --   Defined in V20.
+
+-- twinbox_tables() RETURNS text
+--   Identifies the database and its tables on this server. A restored dump has others.
+--   Defined in V41.
 
 -- twinbox_text(payload bytea) RETURNS text
 --   A payload as text or, if it is not UTF-8, in hexadecimal.

@@ -32,6 +32,8 @@ tests:
         values: 0x10 5x90
       - series: twinbox_reconcile_differing_groups{topic="invoices", consumer="ledger", pair="revenue"}
         values: 0x10 1x90
+      - series: twinbox_hold_age_seconds{topic="invoices"}
+        values: 0x20 60+60x80
       - series: twinbox_pause_age_seconds{topic="invoices", part="consume", name="ledger"}
         values: 12000+60x100
       - series: twinbox_clock_postponed{topic="invoices"}
@@ -66,6 +68,7 @@ tests:
           - {labels: '{alertname="TwinboxCallsFailing"}', value: 1}
           - {labels: '{alertname="TwinboxProduceDelayed"}', value: 1}
           - {labels: '{alertname="TwinboxPaused"}', value: 1}
+          - {labels: '{alertname="TwinboxDatabaseHeld"}', value: 1}
           - {labels: '{alertname="TwinboxClockSetBack"}', value: 1}
           - {labels: '{alertname="TwinboxOutboxDead"}', value: 1}
           - {labels: '{alertname="TwinboxInboxDead"}', value: 1}

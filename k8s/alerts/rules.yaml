@@ -57,6 +57,13 @@ spec:
             severity: critical
           annotations:
             summary: '{{ $labels.part }} of {{ $labels.name }} has been paused for {{ $value | humanizeDuration }}'
+        # The minute is for a failover, which the running pods confirm.
+        - alert: TwinboxDatabaseHeld
+          expr: max by (topic) (twinbox_hold_age_seconds) > 60
+          labels:
+            severity: critical
+          annotations:
+            summary: 'The database of topic {{ $labels.topic }} may have been restored, so consume and dispatch have stopped. Run restore in a maintain pod'
         - alert: TwinboxClockSetBack
           expr: max by (topic) (twinbox_clock_postponed) > 0
           labels:

@@ -1,8 +1,12 @@
 -- Keeps the consumer's name for this process's subscription, unless processes of another one have used it during the last minute.
-INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at)
-VALUES (?, ?, now())
+-- Also records its call, because the command restore cannot see its folder.
+INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at, repeat_call, route_version, files_version, call_changed_at)
+VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now())
 ON CONFLICT ON CONSTRAINT transactional_inbox_consumer_pkey
-DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at = now()
+DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at = now(),
+              repeat_call = excluded.repeat_call, route_version = excluded.route_version, files_version = excluded.files_version,
+              call_changed_at = CASE WHEN (known.route_version, known.files_version) IS DISTINCT FROM (excluded.route_version, excluded.files_version)
+                                     THEN now() ELSE known.call_changed_at END
 WHERE known.subscription = excluded.subscription
    -- After a database restart, give the current owner a minute to renew its lease.
    OR greatest(known.seen_at, pg_postmaster_start_time()) < now() - interval '1 minute'

@@ -28,8 +28,9 @@ next AS (
   RETURNING *, set_config('twinbox.took_next_of', CAST(:id AS text), true)
 ),
 -- Runs last, because nothing reads it. IS NULL would let PostgreSQL read a partial index instead of looking up the id.
+-- After a restore, the id may be that of another message.
 stored AS (
-  DELETE FROM transactional_inbox_dead_letter WHERE id = :id AND num_nulls(discarded_at) = 1
+  DELETE FROM transactional_inbox_dead_letter WHERE id = :id AND idempotency_key = :key AND num_nulls(discarded_at) = 1
 )
 SELECT is_new, answer, is_open,
        id, idempotency_key, message_id, payload, CAST(attributes AS text) AS attributes, ordering_key,

@@ -148,6 +148,99 @@ BEGIN
 END
 $$;
 
+-- ==== call_doubt, from V41__holds_and_doubt.sql
+-- Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
+-- of all these messages, and also if they were settled.
+
+CREATE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
+RETURNS bigint
+LANGUAGE sql
+SET search_path FROM CURRENT
+SET enable_seqscan TO off
+SET jit TO off
+AS $$
+  -- Then inbox-history may have waived any of its calls since the backup.
+  WITH new_consumer AS MATERIALIZED (
+    SELECT
+    FROM twinbox_restore
+    WHERE doubt_until = inbox_doubt_until(its_consumer)
+      AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND (anew OR created_at < doubt_until))
+      AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND anew AND attempts > 0)
+  ),
+  message AS MATERIALIZED (
+    SELECT l.id, key, since, it.route_version, it.files_version,
+           CASE
+             WHEN inbox_has_random_id(l.attributes) AND inbox_time(l.attributes, 'outbox_doubt') IS NOT NULL THEN 'unclear'
+             WHEN EXISTS (TABLE new_consumer) OR l.published_at < it.began_at THEN 'unclear'
+             -- A dead letter may have been repeated with a new key, and another route may have sent another key.
+             WHEN l.due_at = 'infinity' OR least(since, c.called_at) <= greatest(now() - its_repeat_call, it.call_changed_at) THEN 'old'
+             ELSE 'recent'
+           END AS doubt
+    FROM unnest(keys) AS key
+    CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS l
+    LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS c ON true
+    LEFT JOIN transactional_inbox_consumer AS it ON it.consumer = its_consumer
+    CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, l.attributes, at), CASE WHEN anew THEN at END)
+                        FROM coalesce(l.published_at, l.last_dead_at) AS at OFFSET 0) AS doubt (since)
+    WHERE since IS NOT NULL
+      AND (c.doubt IS NULL OR anew AND c.doubt = 'settled')
+      AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0)
+      -- 0.3.0 keeps a response among the attributes.
+      AND c.answer IS NULL AND strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') = 0
+      -- An operator has to decide about this dead letter first. Its call is put in doubt if it is replayed.
+      AND (l.due_at = 'infinity' AND l.attempts + l.failures = 0 AND c.consumer IS NULL) IS NOT TRUE
+  ),
+  doubted AS (
+    INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at, doubt, at_most_once, route_version, files_version)
+    SELECT its_consumer, key, since, doubt, its_repeat_call = '0', route_version, files_version
+    FROM message
+    ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey
+    DO UPDATE SET doubt = excluded.doubt,
+                  called_at = least(c.called_at, excluded.called_at),
+                  open_calls = c.open_calls + 1,
+                  at_most_once = c.at_most_once OR excluded.at_most_once
+  ),
+  dead AS (
+    UPDATE transactional_inbox_dead_letter AS l
+    SET due_at = 'infinity',
+        replay = false,
+        last_dead_at = now(),
+        reason = call_doubt_reason(message.doubt) || CASE WHEN l.attempts + l.failures > 0 THEN '. Before that: ' || l.reason ELSE '' END
+    FROM message
+    WHERE l.id = message.id
+  )
+  SELECT count(*) FROM message
+$$;
+
+-- ==== call_doubt_advice, from V41__holds_and_doubt.sql
+-- Says which of the service's records the command call-settle needs.
+
+CREATE FUNCTION call_doubt_advice(its_consumer text)
+RETURNS text
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+  SELECT format('Export the calls that the service has carried out since %s to a CSV file with their idempotency keys and responses.',
+                outbox_doubt(date_trunc('hour', least(min(called_at), (SELECT max(backup) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days'))
+                                                - interval '5 minutes')) ->> 'outbox_doubt')
+  FROM transactional_inbox_call
+  WHERE consumer = its_consumer AND call_doubt_reason(doubt) IS NOT NULL AND answer IS NULL
+$$;
+
+-- ==== call_doubt_reason, from V41__holds_and_doubt.sql
+-- The error of a message whose call is in doubt, or NULL if it is not.
+
+CREATE FUNCTION call_doubt_reason(doubt text)
+RETURNS text
+LANGUAGE sql
+IMMUTABLE
+RETURN 'Restored. The call ' || CASE doubt
+  WHEN 'recent' THEN 'is recent, so it can be repeated with its key'
+  WHEN 'old' THEN 'may have been made: look at the service'
+  WHEN 'unclear' THEN 'may have been made under another key, or waived: look at the service'
+END;
+
 -- ==== call_files_changed, from V35__files_of_calls.sql
 -- Follows call_begin in its transaction. Records the attempt's files, unless an earlier one is open, and returns whether
 -- that had others.
@@ -225,14 +318,15 @@ $$;
 -- Discarding a large group would read the table of calls for each message, if its statistics say that it is empty.
 ALTER FUNCTION call_prevent(text, text) SET enable_seqscan TO off;
 
--- ==== call_repeat, from V38__safe_repairs.sql
+-- ==== call_repeat, from V41__holds_and_doubt.sql
 -- Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
 -- whose outcome is unknown. Skips calls of which a request has succeeded.
 
--- As in V9, but for the new columns.
+-- As in V38, but it ends a doubt.
 CREATE OR REPLACE FUNCTION call_repeat(ids bigint[], never_made boolean, reason text)
 RETURNS bigint
 LANGUAGE sql
+SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   -- While the calls are locked, none of them begins. The next statement sees those that have begun.
@@ -246,7 +340,8 @@ AS $$
     UPDATE transactional_inbox_call AS c
     SET key_number = key_number + 1,
         open_calls = 0,
-        final_error = NULL
+        final_error = NULL,
+        doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
     FROM inbox_message AS m
     WHERE m.id = ANY (ids)
       AND m.state NOT IN ('discarded', 'applied')
@@ -264,6 +359,38 @@ AS $$
   )
   SELECT twinbox_audit_add(CASE WHEN never_made THEN 'call_never_made' ELSE 'call_repeat' END, reason, array_agg(CAST(id AS text)))
   FROM replayed
+$$;
+
+-- ==== call_settle, from V41__holds_and_doubt.sql
+-- Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
+-- keeps its key, and a waiver that it has.
+
+CREATE FUNCTION call_settle(ids bigint[], waive boolean, reason text)
+RETURNS bigint
+LANGUAGE sql
+SET search_path FROM CURRENT
+AS $$
+  WITH settled AS (
+    UPDATE transactional_inbox_call AS c
+    SET doubt = 'settled',
+        open_calls = 0,
+        final_error = NULL,
+        waived = waived OR waive
+    FROM inbox_message AS m
+    WHERE m.id IN (SELECT unnest(ids))
+      AND m.state NOT IN ('discarded', 'applied')
+      AND m.call_state = 'unknown'
+      AND c.consumer = m.consumer
+      AND c.idempotency_key = m.key
+      AND c.doubt <> 'settled'
+      AND NOT c.partly_done
+    RETURNING m.id, m.key
+  ),
+  replayed AS (
+    UPDATE transactional_inbox_dead_letter SET replay = true WHERE id IN (SELECT id FROM settled)
+  )
+  SELECT twinbox_audit_add(CASE WHEN waive THEN 'call_waive' ELSE 'call_make' END, reason, array_agg(key))
+  FROM settled
 $$;
 
 -- ==== call_start_over, from V38__safe_repairs.sql

@@ -128,6 +128,68 @@ RETURNS bigint
 LANGUAGE sql
 AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
+-- ==== inbox_doubt_copies, from V41__holds_and_doubt.sql
+-- Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event.
+-- are_fresh: they are from Pub/Sub, not from an outbox.
+
+CREATE FUNCTION inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean)
+RETURNS bigint
+LANGUAGE sql
+SET search_path FROM CURRENT
+-- The statistics may be from a time when the table was empty.
+SET enable_seqscan TO off
+SET jit TO off
+AS $$
+  WITH dead AS (
+    UPDATE transactional_inbox_dead_letter
+    SET due_at = 'infinity',
+        reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
+    WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
+                          FROM unnest(keys) AS key))
+      AND attempts + failures = 0
+      AND inbox_has_random_id(attributes)
+      AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
+      AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL
+      -- Otherwise the outbox has gone back together with the inbox, and this is the id that counts.
+      AND outbox_origin(inbox_event_id(attributes)) IS NULL
+    RETURNING id
+  )
+  SELECT count(*) FROM dead
+$$;
+
+-- ==== inbox_doubt_since, from V41__holds_and_doubt.sql
+-- The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
+-- outbox_doubt. Returns the earliest time at which it may have had an effect, or NULL if it is not in doubt.
+
+CREATE FUNCTION inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz)
+RETURNS timestamptz
+LANGUAGE plpgsql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  emitted CONSTANT timestamptz := least(inbox_time(attributes, 'outbox_created_at'), published_at);
+BEGIN
+  RETURN least(inbox_time(attributes, 'outbox_doubt'), CASE WHEN emitted < inbox_doubt_until(its_consumer) THEN emitted END);
+END
+$$;
+
+-- ==== inbox_doubt_until, from V41__holds_and_doubt.sql
+-- Events from before this time are in doubt. NULL if there was no restore, or the consumer began long after it.
+
+CREATE FUNCTION inbox_doubt_until(its_consumer text)
+RETURNS timestamptz
+LANGUAGE plpgsql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  RETURN (SELECT max(doubt_until)
+          FROM twinbox_restore
+          WHERE NOT EXISTS (SELECT FROM transactional_inbox_consumer WHERE consumer = its_consumer AND began_at > doubt_until + interval '7 days'));
+END
+$$;
+
 -- ==== inbox_erase_discarded, from V10__erasure_and_retention.sql
 -- Erases a batch of messages that were discarded longer ago than the retention.
 
@@ -226,6 +288,15 @@ AS $$
   FROM (SELECT *, count(stored) OVER (PARTITION BY given) AS found FROM named) AS each
   WHERE stored IS NOT NULL OR found = 0
 $$;
+
+-- ==== inbox_has_random_id, from V41__holds_and_doubt.sql
+-- Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
+
+CREATE FUNCTION inbox_has_random_id(attributes json)
+RETURNS boolean
+LANGUAGE sql
+IMMUTABLE
+RETURN substr(CAST(inbox_event_id(attributes) AS text), 15, 1) = '7' IS TRUE;
 
 -- ==== inbox_is_postponed, from V23__clock.sql
 -- Whether a stored message is due later than any retry would be, Retry-After included.
@@ -430,6 +501,26 @@ BEGIN
 END
 $$;
 
+-- ==== inbox_pass_on_doubt, from V41__holds_and_doubt.sql
+-- Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
+-- and its row is deleted just before its handler runs.
+
+CREATE FUNCTION inbox_pass_on_doubt()
+RETURNS trigger
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  since CONSTANT timestamptz := inbox_doubt_since(old.consumer, old.attributes, coalesce(old.published_at, old.last_dead_at));
+BEGIN
+  IF since IS NOT NULL THEN
+    PERFORM set_config('twinbox.doubt', CAST(outbox_doubt(since) AS text), true);
+  END IF;
+  RETURN NULL;
+END
+$$;
+
 -- ==== inbox_read_old_error, from V38__safe_repairs.sql
 -- Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
 
@@ -476,12 +567,14 @@ AS $$
   SELECT count(*) FROM erased
 $$;
 
--- ==== inbox_replay, from V4__operations.sql
+-- ==== inbox_replay, from V41__holds_and_doubt.sql
 -- Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
 
-CREATE FUNCTION inbox_replay(ids bigint[], reason text)
+-- As in V4, but it ends the doubt about a recent call.
+CREATE OR REPLACE FUNCTION inbox_replay(ids bigint[], reason text)
 RETURNS bigint
 LANGUAGE sql
+SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   WITH requested AS (
@@ -490,7 +583,13 @@ AS $$
     WHERE id = ANY (ids)
       AND discarded_at IS NULL
       AND idempotency_key IS NOT NULL
-    RETURNING id
+    RETURNING id, consumer, idempotency_key
+  ),
+  released AS (
+    UPDATE transactional_inbox_call
+    SET doubt = 'settled'
+    WHERE (consumer, idempotency_key) IN (SELECT consumer, idempotency_key FROM requested)
+      AND doubt = 'recent'
   )
   SELECT twinbox_audit_add('inbox_replay', reason, array_agg(CAST(id AS text)))
   FROM requested
@@ -777,6 +876,26 @@ $$;
 -- From V16__inbox_statistics.sql
 -- Planning their statements took longer than running them.
 ALTER FUNCTION inbox_take(text, int, int) SET plan_cache_mode TO force_generic_plan;
+
+-- ==== inbox_time, from V41__holds_and_doubt.sql
+-- The time in an attribute of a stored message, or NULL. One that cannot be read counts as long ago.
+
+CREATE FUNCTION inbox_time(attributes json, name text)
+RETURNS timestamptz
+LANGUAGE plpgsql
+STABLE
+AS $$
+BEGIN
+  IF strpos(CAST(attributes AS text), name) = 0 THEN
+    RETURN NULL;
+  END IF;
+  BEGIN
+    RETURN greatest(CAST(attributes ->> name AS timestamptz), CASE WHEN attributes ->> name IS NOT NULL THEN timestamptz 'epoch' END);
+  EXCEPTION WHEN data_exception THEN
+    RETURN 'epoch';
+  END;
+END
+$$;
 
 -- ==== inbox_wake_next, from V6__waiting_messages.sql
 -- Makes the next message of an ordering key due when the one before it has taken effect or is discarded.

@@ -89,6 +89,15 @@ RETURNS bigint
 LANGUAGE sql
 AS $$ SELECT outbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
+-- ==== outbox_doubt, from V41__holds_and_doubt.sql
+-- The attribute of an event that may have been sent before, at this time or later. None for NULL.
+
+CREATE FUNCTION outbox_doubt(since timestamptz)
+RETURNS jsonb
+LANGUAGE sql
+STABLE
+RETURN jsonb_strip_nulls(jsonb_build_object('outbox_doubt', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')));
+
 -- ==== outbox_erase_event, from V10__erasure_and_retention.sql
 -- A step of twinbox_erase.
 
@@ -611,9 +620,9 @@ BEGIN
 END
 $$;
 
--- ==== pubsub_outbox_enqueue, from V25__checked_events.sql
+-- ==== pubsub_outbox_enqueue, from V41__holds_and_doubt.sql
 
--- As in V12, but events that produce has checked are not checked again. R__roles.sql sets its final search path.
+-- As in V25, but for doubt.
 CREATE OR REPLACE FUNCTION pubsub_outbox_enqueue()
 RETURNS trigger
 LANGUAGE plpgsql
@@ -639,6 +648,12 @@ BEGIN
     UPDATE pubsub_outbox
     SET attributes = outbox_attributes(attributes)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted WHERE attributes <> outbox_attributes(attributes)));
+  END IF;
+  IF current_setting('twinbox.doubt', true) <> '' THEN
+    -- Even if Pub/Sub then rejects the event. Without the attribute, its call could be made twice.
+    UPDATE pubsub_outbox
+    SET attributes = attributes || CAST(current_setting('twinbox.doubt') AS jsonb)
+    WHERE seq = ANY (ARRAY(SELECT seq FROM inserted));
   END IF;
   IF current_setting('twinbox.trace', true) <> '' THEN
     -- Unless the event has a trace of its own, or would then exceed Pub/Sub's limits.

@@ -73,6 +73,70 @@ BEGIN
 END
 $$;
 
+-- ==== twinbox_begin_restore, from V41__holds_and_doubt.sql
+-- Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
+-- says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
+
+CREATE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
+RETURNS timestamptz
+LANGUAGE sql
+SET search_path FROM CURRENT
+AS $$
+  SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
+  INSERT INTO twinbox_restore VALUES (its_backup, coalesce(stopped, now())) ON CONFLICT DO NOTHING;
+  UPDATE pubsub_outbox
+  SET attributes = attributes || outbox_doubt(its_backup)
+  WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
+    AND seq IN (SELECT seq FROM pubsub_outbox_queue UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup)
+    AND attributes ->> 'outbox_doubt' IS NULL;
+  SELECT coalesce(stopped, now());
+$$;
+
+-- ==== twinbox_check_database, from V41__holds_and_doubt.sql
+-- Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
+-- heartbeat or lost nothing. The finding operator holds it in any case. Returns whether it is held.
+
+CREATE FUNCTION twinbox_check_database(its_instance text, its_process uuid, finding text)
+RETURNS boolean
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  here  CONSTANT record := twinbox_server();
+  seen  CONSTANT timestamptz := (SELECT seen_at FROM twinbox_process WHERE id = its_process);
+  known twinbox_database;
+  signs text[];
+BEGIN
+  -- The constraint does not exist while a dump is being loaded, so this fails until then.
+  INSERT INTO twinbox_database DEFAULT VALUES ON CONFLICT ON CONSTRAINT twinbox_database_pkey DO NOTHING;
+  SELECT * INTO known FROM twinbox_database FOR UPDATE;
+  signs := array_remove(ARRAY[
+    CASE WHEN its_instance <> known.instance OR here.server <> known.server OR twinbox_tables() <> known.tables THEN 'copy' END,
+    CASE WHEN here.timeline <> known.timeline THEN 'timeline' END,
+    nullif(finding, 'lost nothing')], NULL);
+  IF signs <> '{}' THEN
+    -- If nothing else had given it away, a new process may have worked here since.
+    IF known.held_at IS NULL AND signs <@ ARRAY['lost work', 'lost heartbeat', 'operator'] THEN
+      known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
+    END IF;
+    known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
+    known.held_at := now();
+    known.released := '{}';
+  END IF;
+  -- A process that has worked here until the end has found all its commits, so it was only a failover.
+  IF known.cause = 'timeline' AND finding = 'lost nothing' AND seen BETWEEN known.active_at - interval '15 seconds' AND known.held_at THEN
+    known.held_at := NULL;
+    known.cause := NULL;
+  END IF;
+  UPDATE twinbox_database
+  SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
+      -- Otherwise a new instance that was found by another sign would be held a second time.
+      instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
+      active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
+  RETURN known.held_at IS NOT NULL;
+END
+$$;
+
 -- ==== twinbox_choices, from V28__ids.sql
 -- A step of twinbox_resolve. How to write each reading of an ambiguous id.
 
@@ -154,6 +218,28 @@ BEGIN
   SELECT DISTINCT event
   FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(TABLE copy))
   WHERE NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key);
+END
+$$;
+
+-- ==== twinbox_end_hold, from V41__holds_and_doubt.sql
+-- Ends the hold that began at this time, for all or for one consumer. The last of those that ran at the backup or later
+-- ends it for all.
+
+CREATE FUNCTION twinbox_end_hold(began timestamptz, its_consumer text, reason text)
+RETURNS bigint
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  UPDATE twinbox_database SET released = array_remove(released || its_consumer, NULL) WHERE held_at = began;
+  IF NOT FOUND THEN
+    RAISE EXCEPTION 'The hold has changed meanwhile, so nothing was done. Run this again';
+  END IF;
+  UPDATE twinbox_database
+  SET held_at = NULL, cause = NULL, released = '{}'
+  WHERE its_consumer IS NULL
+     OR NOT EXISTS (SELECT FROM transactional_inbox_consumer WHERE consumer <> ALL (released) AND (seen_at < active_at - interval '1 minute') IS NOT TRUE);
+  RETURN twinbox_audit_add('end_hold', reason, ARRAY[coalesce(its_consumer, 'all')]);
 END
 $$;
 
@@ -377,6 +463,20 @@ SET search_path FROM CURRENT
 AS $$
   SELECT FROM twinbox_pause WHERE (part, name) = ('consume', consumer) FOR SHARE;
   SELECT * FROM twinbox_pause_status WHERE (part, name) = ('consume', consumer);
+$$;
+
+-- ==== twinbox_is_held, from V41__holds_and_doubt.sql
+-- Whether a consumer is held, or is about to be, because a dump was restored since the last check.
+
+CREATE FUNCTION twinbox_is_held(its_consumer text)
+RETURNS boolean
+LANGUAGE plpgsql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  RETURN EXISTS (SELECT FROM twinbox_database WHERE held_at IS NOT NULL AND its_consumer <> ALL (released) OR tables <> twinbox_tables());
+END
 $$;
 
 -- ==== twinbox_lock_with_retries, from V17__emit_in_bulk_loads.sql
@@ -734,6 +834,23 @@ AS $$
   FROM resumed
 $$;
 
+-- ==== twinbox_server, from V41__holds_and_doubt.sql
+-- Identifies the server and its timeline. Each is NULL if a managed service refuses to tell.
+
+CREATE FUNCTION twinbox_server(OUT server text, OUT timeline text)
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  BEGIN
+    server := (pg_control_system()).system_identifier;
+  EXCEPTION WHEN OTHERS THEN
+  END;
+  -- pg_control_checkpoint() lags after a promotion.
+  timeline := left(pg_walfile_name(pg_current_wal_lsn()), 8);
+EXCEPTION WHEN OTHERS THEN
+END
+$$;
+
 -- ==== twinbox_spellings, from V28__ids.sql
 -- A step of twinbox_readings. What ids could mean, with their prefix and without.
 
@@ -759,6 +876,20 @@ IMMUTABLE
 STRICT
 AS $$
   SELECT unnest(coalesce(nullif(array_remove(regexp_split_to_array(ids, '\s*[,\n]\s*'), ''), '{}'), ARRAY[ids]))
+$$;
+
+-- ==== twinbox_tables, from V41__holds_and_doubt.sql
+-- Identifies the database and its tables on this server. A restored dump has others.
+
+CREATE FUNCTION twinbox_tables()
+RETURNS text
+LANGUAGE plpgsql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  RETURN (SELECT oid || '/' || CAST(to_regclass('transactional_inbox') AS oid) FROM pg_database WHERE datname = current_database());
+END
 $$;
 
 -- ==== twinbox_text, from V20__failures_and_ids.sql

@@ -12,7 +12,7 @@ CROSS JOIN LATERAL (
   SELECT payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key FROM source_row WHERE line = h.line AND h.seq IS NULL
   OFFSET 0) AS event
 -- No earlier delivery to this consumer can have made a call.
-CROSS JOIN LATERAL (SELECT event.attributes - 'outbox_created_at' || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes
+CROSS JOIN LATERAL (SELECT event.attributes - 'outbox_created_at' - 'outbox_doubt' || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes
 CROSS JOIN LATERAL (
   SELECT CASE
            WHEN :key_parts = 'attributes.outbox_id' THEN CAST(h.id AS text)

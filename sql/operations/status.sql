@@ -1,5 +1,5 @@
 -- Counts the events and messages that are waiting, failing, held back or dead, and the changed rows that were not sent, for every topic and consumer in the database, with their commonest errors.
--- It also says what is paused, and whose amounts differ.
+-- It also says what is paused or held, and whose amounts differ.
 WITH stuck (part, name, state, error) AS (
   SELECT 'outbox', topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN due_at > now() THEN 'waiting' ELSE 'due' END, last_error
   FROM pubsub_outbox_queue
@@ -30,6 +30,9 @@ GROUP BY topic_name
 UNION ALL
 SELECT CASE part WHEN 'consume' THEN 'inbox' ELSE 'outbox' END, name, part || ' paused', 1, who || ': ' || reason, NULL
 FROM twinbox_pause
+UNION ALL
+SELECT 'outbox', current_database(), 'database held', 1, why || '. ' || advice, NULL
+FROM twinbox_hold
 UNION ALL
 SELECT 'inbox', s.consumer, 'amounts differ', r.differing,
        format('%s: %s. overview shows the groups that differ.', s.name, reconcile_describe(r.totals)), NULL

@@ -1,5 +1,5 @@
 -- Says that this process is alive, and for which pause it has finished its work.
-INSERT INTO twinbox_process (id, part, name, process, confirmed)
-VALUES (?, ?, ?, ?, CAST(? AS uuid))
+INSERT INTO twinbox_process (id, part, name, process, confirmed, beat)
+VALUES (?, ?, ?, ?, CAST(? AS uuid), CAST(? AS bigint))
 ON CONFLICT ON CONSTRAINT twinbox_process_pkey
-DO UPDATE SET seen_at = now(), confirmed = excluded.confirmed
+DO UPDATE SET seen_at = now(), confirmed = excluded.confirmed, beat = excluded.beat

@@ -10,8 +10,11 @@ WITH page AS MATERIALIZED (
 ),
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)
-  SELECT id, topic_name, source, payload, outbox_attributes(parsed), ordering_key
-  FROM page
+  SELECT id, topic_name, source, payload,
+         -- A row from before a recent restore may have been sent in the time that was lost.
+         CASE WHEN watermark < restore.until THEN outbox_attributes(parsed) || outbox_doubt(least(watermark, restore.backup)) ELSE outbox_attributes(parsed) END,
+         ordering_key
+  FROM page, (SELECT min(backup), max(doubt_until) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days') AS restore (backup, until)
   -- The setting spares the outbox's trigger a second check.
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
   -- Only a page with ordering keys needs the order of its rows. By id, two runs that queue the same rows cannot deadlock.

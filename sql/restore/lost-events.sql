@@ -1,6 +1,6 @@
 -- Returns the topic's events that a restored consumer may have lost, in their order, as batches for the function inbox_restore.
 WITH event AS (
-  SELECT o.seq, o.ordering_key, message.key, octet_length(o.payload) AS bytes, d.message_id, q.due_at = 'infinity' AS dead,
+  SELECT o.seq, o.ordering_key, message.key, octet_length(o.payload) AS bytes, d.message_id, d.done_at, q.due_at = 'infinity' AS dead,
          o.created_at < coalesce(CAST(:stopped AS timestamptz), 'infinity') AS early,
          i.consumer IS NOT NULL OR m.id IS NOT NULL AS received,
          m.state = 'discarded' AS discarded
@@ -29,7 +29,7 @@ in_its_key AS (
   WINDOW later AS (PARTITION BY ordering_key ORDER BY seq DESC)
 ),
 lost AS (
-  SELECT *, div(sum(bytes + 500) OVER (ORDER BY seq), 2000000) AS batch
+  SELECT *, div(sum(bytes + 500) OVER (ORDER BY seq), 2000000) AS batch, count(*) OVER () AS total, min(done_at) OVER () AS oldest
   FROM in_its_key
   WHERE affected AND NOT received
 )
@@ -40,7 +40,8 @@ SELECT jsonb_agg(jsonb_build_object(
                       WHEN key IS NULL THEN 'Restored. It has no key (twinbox.consume.key)'
                       WHEN overtaken THEN 'Restored. A later event of its ordering key has overtaken it'
                       WHEN dead THEN 'Restored. It is a dead event in the outbox'
-                    END))
+                    END)) AS events,
+       count(*) AS size, min(total) AS total, (min(oldest) < CAST(:backup AS timestamptz) - interval '1 minute') IS TRUE AS has_old
 FROM lost
 JOIN pubsub_outbox AS o USING (seq)
 GROUP BY batch

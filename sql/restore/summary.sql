@@ -1,14 +1,15 @@
 -- Counts the consumer's restored messages by what happens to them next.
 SELECT count(*) AS messages,
        CASE
-         WHEN state <> 'dead' OR replay THEN 'take effect when consume starts'
-         WHEN last_error LIKE 'Restored. The call is recent%' THEN 'dead letters with a recent call, which can be repeated with its key'
-         WHEN last_error LIKE 'Restored. The call %' THEN 'dead letters whose call may have been made: look at the service'
+         WHEN l.due_at IS DISTINCT FROM 'infinity' OR l.replay THEN 'take effect when consume starts'
+         WHEN c.doubt = 'recent' THEN 'dead letters with a recent call, which can be repeated with its key'
+         WHEN c.doubt IN ('old', 'unclear') THEN 'dead letters whose call may have been made: look at the service'
          ELSE 'dead letters for another reason, which inbox-dead shows'
        END AS outcome
-FROM inbox_message
-WHERE consumer = :consumer
-  AND state NOT IN ('discarded', 'applied')
-  AND last_error LIKE 'Restored%'
+FROM transactional_inbox_dead_letter AS l
+LEFT JOIN LATERAL (SELECT doubt FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key OFFSET 0) AS c ON true
+WHERE l.consumer = :consumer
+  AND l.discarded_at IS NULL
+  AND (l.attempts + l.failures = 0 OR c.doubt IS NOT NULL)
 GROUP BY outcome
 ORDER BY outcome DESC

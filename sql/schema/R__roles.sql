@@ -20,6 +20,8 @@ BEGIN
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
+             WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
+             WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
              -- The first version had a role for people who repair.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
@@ -36,7 +38,8 @@ BEGIN
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
-        'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run')
+        'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
+        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.
@@ -56,7 +59,8 @@ BEGIN
     FROM pg_proc
     WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
-                      'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error')
+                      'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error',
+                      'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice')
   LOOP
     EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;
@@ -81,6 +85,9 @@ BEGIN
   GRANT SELECT ON twinbox_pause TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_process TO twinbox_produce, twinbox_dispatch, twinbox_consume;
   GRANT SELECT ON twinbox_pause_status TO twinbox_maintain, twinbox_read;
+  GRANT SELECT ON twinbox_database, twinbox_hold, twinbox_restore
+    TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;
+  GRANT SELECT ON twinbox_process TO twinbox_maintain;
 
   GRANT SELECT ON pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done TO twinbox_produce;
   GRANT INSERT (id, topic_name, source, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;

@@ -31,6 +31,9 @@ function words({ step, name, state, count, since, detail }) {
   if (state === 'paused') {
     return { what: `Paused by ${detail}`, when: `${age(since)} ago` };
   }
+  if (state === 'held') {
+    return { what: 'Held', when: `for ${age(since)}` };
+  }
   if (state.startsWith('last run')) {
     return { what: state === 'last run' ? 'new in the last run' : 'new in the last run, which failed', when: `${age(since)} ago` };
   }
@@ -51,7 +54,7 @@ function factItem(fact) {
     fact.count !== null && h('strong', null, number(fact.count), ' '),
     run ? link('operations', { run }, what) : /dead|failing|held back/.test(fact.state) ? link('failures', {}, what) : what,
     h('small', { title: fact.since && utc(fact.since) }, when),
-    fact.error && fact.state !== 'changed' && errorText(fact.error));
+    fact.error && fact.state !== 'changed' && fact.state !== 'held' && errorText(fact.error));
 }
 
 /** @type {(title: string, subtitle: string, facts: Row[], idle: string, pausable?: {part: string, name: string}) => React.ReactNode} */
@@ -68,6 +71,10 @@ function stepCard(title, subtitle, facts, idle, pausable) {
 
 /** @param {Row[]} facts */
 function verdict(facts) {
+  const hold = facts.find((fact) => fact.state === 'held');
+  if (hold) {
+    return h(ui.Alert, { variant: 'danger', isInline: true, title: 'The database is held, so no event is published or applied' }, `${hold.error}. ${hold.detail}.`);
+  }
   const health = worst(facts);
   const trouble = facts.filter((fact) => fact.health !== 'ok').sort((a, b) => HEALTH.indexOf(a.health) - HEALTH.indexOf(b.health));
   /** @param {Row} fact */

@@ -74,7 +74,8 @@ public final class TwinboxDev implements LocalBackends {
         new UpdateCommand(),
         new RunCommand(),
         new EmitCommand(),
-        new SqlCommand());
+        new SqlCommand(),
+        new RewindCommand());
   }
 
   @Override

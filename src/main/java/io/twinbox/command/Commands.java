@@ -110,6 +110,8 @@ public final class Commands {
     line.addSubcommand(new RehearseCommand(environment));
     line.addSubcommand(new ReconcileCommand(environment, local));
     line.addSubcommand(new RestoreCommand(environment));
+    line.addSubcommand(new CallSettleCommand(environment));
+    line.addSubcommand(new InboxRestoreCommand(environment));
     line.addSubcommand(new HistoryCommand(environment, run));
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
       // A topic's operation may be called test. Hawtio has it.

@@ -30,8 +30,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Copies a topic's past events to a new consumer's stored messages, as {@link RestoreCommand} does
- * with lost ones.
+ * Copies a topic's past events to a new consumer's stored messages, as {@link LostEvents} does with
+ * lost ones.
  */
 @Command(
     name = "inbox-history",
@@ -151,7 +151,7 @@ final class HistoryCommand implements Callable<Integer> {
   }
 
   private static boolean mayBeInPubSub(Instant published) {
-    return published.isAfter(Instant.now().minus(RestoreCommand.PUB_SUB_RETENTION));
+    return published.isAfter(Instant.now().minus(LostEvents.PUB_SUB_RETENTION));
   }
 
   private void readBigQuery(History history, Path queryDir, boolean isOwn, boolean takesOver)

@@ -81,19 +81,9 @@ final class InboxCopy {
     return folder;
   }
 
-  /** Returns whether consume has ever run in this database. */
-  boolean requireStopped(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
-    Boolean running = isRunning(inbox, parameters);
-    if (Boolean.TRUE.equals(running)) {
-      throw new IllegalStateException(
-          "consume was running during the last 15 seconds. Stop all its processes, and try again.");
-    }
-    return running != null;
-  }
-
   /**
-   * Like {@link #requireStopped}, but accepts a pause that all processes have confirmed, and holds
-   * it until the transaction ends.
+   * Returns whether consume has ever run in this database. A pause must be confirmed by all
+   * processes, and is held until the transaction ends.
    */
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
@@ -105,7 +95,9 @@ final class InboxCopy {
           "consume is paused, but still running: %s. Run pause --wait, and try again."
               .formatted(pause.get(0)));
     }
-    Boolean running = isRunning(inbox, parameters);
+    Boolean running =
+        inbox.queryForObject(
+            SqlResources.read("sql/restore/consumer-is-running.sql"), parameters, Boolean.class);
     if (!isPaused && Boolean.TRUE.equals(running)) {
       throw new IllegalStateException(
           "consume was running during the last 15 seconds. Pause it with pause --wait, and try again.");
@@ -116,12 +108,6 @@ final class InboxCopy {
   /** What the operator does after the commit. */
   String nextStep() {
     return isPaused ? "Now resume consume." : "Now start consume.";
-  }
-
-  private static Boolean isRunning(
-      NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
-    return inbox.queryForObject(
-        SqlResources.read("sql/restore/consumer-is-running.sql"), parameters, Boolean.class);
   }
 
   void warnOfUnknownConsumer() {

@@ -1,165 +1,277 @@
 package io.twinbox.command;
 
-import io.twinbox.database.SqlResources;
-import io.twinbox.files.Folders;
+import io.twinbox.command.RestoredDatabase.Hold;
+import io.twinbox.command.Target.Side;
+import io.twinbox.config.TopicSettings;
 import java.io.IOException;
-import java.sql.Connection;
+import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.sql.SQLException;
-import java.sql.Types;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.springframework.boot.convert.DurationStyle;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.core.RowCallbackHandler;
-import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Copies what a restored consumer has lost from the outbox to its stored messages. Through Pub/Sub,
- * these events would arrive after later ones of their ordering keys, and at every other consumer.
- */
+/** Brings back what the consumers of a restored database have lost, and ends its hold. */
 @Command(
-    name = "inbox-restore",
+    name = "restore",
     description =
-        "After a restore of the consumer's database: stores the events that it has lost, in their"
-            + " order, and makes dead letters of those whose call may have been made. Follow the"
-            + " steps in docs/restore.md.")
+        "After a restore of the database: stores the events that its consumers have lost, puts their"
+            + " calls in doubt, and ends the hold. Follow the steps in docs/restore.md.")
 final class RestoreCommand implements Callable<Integer> {
 
-  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
-  static final Duration PUB_SUB_RETENTION = Duration.ofDays(7);
-
   private final Environment environment;
+  private final List<String> nextSteps = new ArrayList<>();
 
   @Spec private CommandSpec spec;
 
-  @Mixin private InboxCopy copy;
-
   @Option(
       names = "--backup",
-      required = true,
       paramLabel = "TIME",
-      description = "The time that the database was set back to")
+      description =
+          "The time that the database was set back to. Needed only if it is not held, or does not know")
   private Instant backup;
 
   @Option(
-      names = "--stopped",
-      paramLabel = "TIME",
-      description =
-          "When consume last worked with the old database. Later events have only waited in Pub/Sub")
-  private Instant stopped;
+      names = "--database",
+      paramLabel = "outbox|inbox",
+      description = "With --backup and TWINBOX_RECONCILE_INBOX_URL: the one that was restored")
+  private Side side;
 
   @Option(
-      names = "--with-outbox",
-      description = "Instead of --stopped: the outbox was set back, too")
-  private boolean withOutbox;
+      names = "--nothing-lost",
+      description = "Only end the hold, as after a planned move or an upgrade of PostgreSQL")
+  private boolean nothingLost;
 
   @Option(
-      names = "--from",
-      paramLabel = "TIME",
-      description =
-          "Leave out events that were published earlier, for example before the subscription existed (default: 7 days before the backup)")
-  private Instant from;
+      names = "--reason",
+      paramLabel = "VALUE",
+      description = "With --yes: why, for example an incident number; kept in the audit trail")
+  private String reason;
 
-  @Option(
-      names = "--restored",
-      description = "Continue even if no event is missing and the database seems to be the old one")
-  private boolean restored;
+  @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
+  private boolean commit;
 
   RestoreCommand(Environment environment) {
     this.environment = environment;
   }
 
   @Override
-  public Integer call() throws SQLException, IOException {
-    requireTimes();
-    boolean calls = Folders.hasCall(copy.consumersFolder(environment));
+  public Integer call() throws SQLException, IOException, InterruptedException {
+    requireValidOptions();
     Databases databases = new Databases(environment);
-    Instant since = from == null ? backup.minus(PUB_SUB_RETENTION) : from;
-    MapSqlParameterSource parameters = parameters(since);
-    List<Map<String, Object>> summary;
-    try (Connection outbox = databases.primary().getConnection();
-        Connection inbox = databases.connectToInbox()) {
-      NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
-      if (!copy.requireStopped(toInbox, parameters)) {
-        copy.warnOfUnknownConsumer();
+    try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
+        RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
+        RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
+      RestoredDatabase named = named(inbox, outbox);
+      // The outbox commits first: a second run would not find it again if it was only named.
+      List<RestoredDatabase> both = Stream.of(outbox, inbox).filter(Objects::nonNull).toList();
+      List<RestoredDatabase> restored =
+          both.stream().filter(it -> it.hold() != null || it == named).toList();
+      for (RestoredDatabase database : restored) {
+        String name = outbox == null ? "" : database == outbox ? "The outbox: " : "The inbox: ";
+        prepare(database, name, database == named ? backup : null);
       }
-      copy.warnIfEmpty(outbox, parameters);
-      databases.exposeInboxTo(outbox, since);
-      InboxCopy.recordOperator(toInbox);
-      RowCallbackHandler store =
-          batch ->
-              toInbox.queryForMap(
-                  "SELECT inbox_restore(:consumer, :events, :reason)",
-                  parameters.addValue("events", batch.getString(1), Types.OTHER));
-      InboxCopy.inTransaction(outbox)
-          .query(SqlResources.read("sql/restore/lost-events.sql"), parameters, store);
-      requireRestored(toInbox, parameters);
-      if (calls) {
-        toInbox.queryForMap(
-            "SELECT inbox_restore_calls(:consumer, :backup, :with_outbox, :repeat_call, :reason)",
-            parameters);
+      if (restored.isEmpty()) {
+        say(
+            "The database is not held, so there is nothing to do. If it was restored all the same, check that this is the restored one, and add --backup.");
       }
-      summary = summarize(toInbox, parameters);
-      copy.end(inbox);
+      for (RestoredDatabase database : nothingLost ? List.<RestoredDatabase>of() : restored) {
+        restoreConsumers(database, database == inbox ? outbox : null);
+      }
+      both.forEach(database -> adviseOnCalls(database, !nothingLost && !restored.isEmpty()));
+      restored.forEach(database -> database.endHold(null, reason));
+      for (RestoredDatabase database : commit ? restored : List.<RestoredDatabase>of()) {
+        database.connection().commit();
+      }
+      printNextSteps(restored);
     }
-    Table.print(spec.commandLine().getOut(), summary);
     return 0;
   }
 
-  private void requireTimes() {
-    if (withOutbox == (stopped != null)) {
-      throw new ParameterException(spec.commandLine(), "Give either --stopped or --with-outbox");
+  private void requireValidOptions() {
+    if (commit && reason == null) {
+      throw new ParameterException(spec.commandLine(), "--yes needs --reason");
     }
-    if (!backup.isBefore(Instant.now()) || (stopped != null && stopped.isBefore(backup))) {
+    if (backup != null && (nothingLost || !backup.isBefore(Instant.now()))) {
       throw new ParameterException(
-          spec.commandLine(), "--backup must be in the past, and not later than --stopped");
+          spec.commandLine(), "--backup must be in the past, and does not go with --nothing-lost");
     }
+    reason = Objects.requireNonNullElse(reason, "WHY");
   }
 
-  private MapSqlParameterSource parameters(Instant since) {
-    return copy.parameters(environment)
-        .addValue("backup", backup, Types.OTHER)
-        .addValue("stopped", stopped, Types.OTHER)
-        .addValue("from", since, Types.OTHER)
-        .addValue(
-            "repeat_call",
-            DurationStyle.detectAndParse(
-                environment.getRequiredProperty("twinbox.consume.repeat-call")),
-            Types.OTHER)
-        .addValue("with_outbox", withOutbox);
+  /** Returns the database that --backup is for, or null. */
+  private RestoredDatabase named(RestoredDatabase inbox, RestoredDatabase outbox) {
+    if (backup != null && outbox != null && side == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Two databases are set, so --backup needs --database");
+    }
+    return backup == null ? null : outbox != null && side == Side.outbox ? outbox : inbox;
   }
 
-  /** A restore may make a new server, while this command still connects to the old one. */
-  private void requireRestored(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
-    List<String> activity =
-        inbox.queryForList(
-            SqlResources.read("sql/restore/last-activity.sql"), parameters, String.class);
-    if (restored || activity.isEmpty()) {
+  /** Says what has happened, refuses what would be unsafe, and begins the transaction. */
+  private void prepare(RestoredDatabase database, String name, Instant given)
+      throws SQLException, InterruptedException {
+    Hold hold = database.hold();
+    say(
+        name
+            + (hold == null
+                ? "The database is not held, so this holds it first."
+                : hold.why() + "."));
+    if (nothingLost) {
+      if (hold.cause().equals("lost work")) {
+        throw new IllegalStateException("Something was lost, so leave out --nothing-lost.");
+      }
+      database.connection().setAutoCommit(false);
+      InboxCopy.recordOperator(database.jdbc());
       return;
     }
-    String doubt =
-        "consume worked with this database until %s, which is after --backup. It may be the old database instead of the restored one."
-            .formatted(activity.get(0));
-    if (summarize(inbox, parameters).isEmpty()) {
+    if (given == null && hold.backup() == null) {
       throw new IllegalStateException(
-          "No event is missing here, and %s Connect to the restored one, or add --restored if this is it."
-              .formatted(doubt));
+          "It does not know the time of its backup. Add --backup, and if in doubt choose an earlier time.");
     }
-    spec.commandLine().getErr().printf("Warning: %s Check that before consume starts.%n", doubt);
+    if (commit && hold == null) {
+      database.beginHold();
+    }
+    if (commit) {
+      database.awaitProcesses(null);
+    }
+    database.begin(given, null);
+    say(
+        "It has lost what happened after %s."
+            .formatted(database.backup().truncatedTo(ChronoUnit.SECONDS)));
+    requireQueriesRead(database);
   }
 
-  private static List<Map<String, Object>> summarize(
-      NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
-    return inbox.queryForList(SqlResources.read("sql/restore/summary.sql"), parameters);
+  private void requireQueriesRead(RestoredDatabase database) {
+    List<String> topics =
+        database
+            .jdbc()
+            .queryForList(
+                LostEvents.statement("unread-topics"),
+                Map.of("backup", database.backup().toString()),
+                String.class);
+    String problem =
+        "produce has yet to read the lost rows of %s again. Wait for its next run, or start one. If it no longer exists, pause it with pause --part=produce."
+            .formatted(String.join(", ", topics));
+    if (!topics.isEmpty() && commit) {
+      throw new IllegalStateException(problem + " The database stays held.");
+    } else if (!topics.isEmpty()) {
+      say(problem);
+    }
+  }
+
+  private void restoreConsumers(RestoredDatabase database, RestoredDatabase outbox)
+      throws SQLException, IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    for (HeldConsumer consumer : HeldConsumer.in(database)) {
+      HeldConsumer.Result result =
+          consumer.restore(database, outbox, environment, reason, spec.commandLine().getErr());
+      out.printf("%n%s%n", consumer.name());
+      result
+          .summary()
+          .forEach(row -> out.printf("%,12d  %s%n", row.get("messages"), row.get("outcome")));
+      if (result.problem() != null) {
+        Table.wrap(out, "  ", "It is left paused, because %s.".formatted(result.problem()), 2);
+        pause(database, consumer.name(), result.problem());
+      } else if (result.summary().isEmpty()) {
+        out.println("  has lost no event that is in the outbox");
+      }
+    }
+  }
+
+  private void pause(RestoredDatabase database, String consumer, String problem) {
+    String options = "--reason=%s --yes".formatted(Shell.quote(reason));
+    String restore =
+        "inbox-restore --backup=%s --stopped=%s --restored %s"
+            .formatted(database.backup(), database.until(), options);
+    database
+        .jdbc()
+        .queryForMap(
+            "SELECT count(*) FROM twinbox_pause('consume', :consumer, :why)",
+            Map.of(
+                "consumer",
+                consumer,
+                "why",
+                "restore could not bring back its events, because %s. In its maintain pod, run %s, and then resume"
+                    .formatted(problem, restore)));
+    nextSteps.add(
+        "In the maintain pod of %s, run:%n  %2$s %3$s%n  %2$s resume %4$s"
+            .formatted(consumer, Shell.program(Path.of("."), Path.of(".")), restore, options));
+  }
+
+  private void adviseOnCalls(RestoredDatabase database, boolean hasRestored) {
+    for (Map<String, Object> row :
+        database
+            .jdbc()
+            .queryForList(LostEvents.statement("to-settle"), Map.of("has_restored", hasRestored))) {
+      nextSteps.add(
+          "Settle the calls of %s. %s Then run this, and again whenever failures shows more:%n  TWINBOX_CONSUMER=%s %s call-settle --made=FILE --others=make --reason=%s --yes"
+              .formatted(
+                  row.get("consumer"),
+                  row.get("advice"),
+                  Shell.quote(row.get("consumer")),
+                  program(),
+                  Shell.quote(reason)));
+    }
+  }
+
+  private void printNextSteps(List<RestoredDatabase> restored) {
+    if (!restored.isEmpty() && !commit) {
+      nextSteps.clear();
+      adviseOnCommit(restored.get(0));
+    } else if (!restored.isEmpty()) {
+      say("%nThe hold has ended. consume and dispatch go on within 5 seconds.".formatted());
+      if (!nothingLost) {
+        Instant first =
+            restored.stream().map(RestoredDatabase::backup).min(Instant::compareTo).orElseThrow();
+        nextSteps.add(
+            "Run failures, and follow its advice. Do that for consumers in other databases, too.");
+        nextSteps.add(
+            "Check each consumer, in its maintain pod:%n  %s reconcile --from=%s --final"
+                .formatted(program(), first.truncatedTo(ChronoUnit.SECONDS)));
+      }
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    for (int i = 0; i < nextSteps.size(); i++) {
+      out.printf("%n%d. %s%n", i + 1, nextSteps.get(i));
+    }
+  }
+
+  private void adviseOnCommit(RestoredDatabase database) {
+    say("%nThis was a dry run. The next steps:".formatted());
+    if (!nothingLost) {
+      nextSteps.add(
+          "If this database has an outbox, have its services emit again what they have emitted since then. After the hold, those events would look new.");
+      nextSteps.add(
+          "Repeat the discards, erasures and pauses of that time. In the old database, this lists them:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
+              .formatted(database.backup().truncatedTo(ChronoUnit.SECONDS)));
+    }
+    nextSteps.add(
+        "Run:%n  %s restore%s%s%s --reason=%s --yes"
+            .formatted(
+                program(),
+                nothingLost ? " --nothing-lost" : "",
+                backup == null ? "" : " --backup=" + backup,
+                side == null ? "" : " --database=" + side,
+                Shell.quote(reason)));
+  }
+
+  private String program() {
+    return Shell.program(TopicSettings.folder(environment), Path.of("."));
+  }
+
+  private void say(String text) {
+    spec.commandLine().getOut().println(text);
   }
 }

@@ -1,6 +1,7 @@
 package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.database.RestoreCheck;
 import io.twinbox.handler.call.Event;
 import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.pubsub.Messages;
@@ -23,6 +24,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class CallBeforeTransaction implements Predicate, Processor {
 
   private final IdempotentCaller calls;
+  private final Doubts doubts;
+  private final RestoreCheck restoreCheck;
   private final LockWaits lockWaits;
   private final JdbcTemplate jdbc;
   private final TransactionTemplate transaction;
@@ -32,10 +35,14 @@ class CallBeforeTransaction implements Predicate, Processor {
 
   CallBeforeTransaction(
       IdempotentCaller calls,
+      Doubts doubts,
+      RestoreCheck restoreCheck,
       LockWaits lockWaits,
       JdbcTemplate jdbc,
       PlatformTransactionManager manager) {
     this.calls = calls;
+    this.doubts = doubts;
+    this.restoreCheck = restoreCheck;
     this.lockWaits = lockWaits;
     this.jdbc = jdbc;
     this.transaction = new TransactionTemplate(manager);
@@ -54,12 +61,13 @@ class CallBeforeTransaction implements Predicate, Processor {
       throw Delivery.mishandled();
     }
     Delivery delivery = Delivery.of(exchange);
+    delivery.callUnfinished = true;
+    doubts.beforeCall(delivery);
     // The repair outbox-republish sets it.
     String createdAt = delivery.message.getAttributesOrDefault("outbox_created_at", null);
     if (createdAt != null && delivery.key != null) {
       calls.republished(delivery.key, createdAt);
     }
-    delivery.callUnfinished = true;
     calls.call(
         new Event(
             delivery.key,
@@ -67,7 +75,10 @@ class CallBeforeTransaction implements Predicate, Processor {
             delivery.isStored(),
             delivery.isStored() ? delivery.row.failedAt() : null),
         delivery.call,
-        request -> Messages.copy(delivery.message, request),
+        request -> {
+          restoreCheck.called(delivery.key);
+          Messages.copy(delivery.message, request);
+        },
         query -> read(delivery, query));
     delivery.callUnfinished = false;
     transactions.acquireUninterruptibly();

@@ -3,6 +3,8 @@ package io.twinbox.consume;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
+import io.twinbox.handler.call.IdempotentCaller;
+import io.twinbox.handler.call.IdempotentCaller.Description;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.util.List;
 import org.apache.camel.CamelContext;
@@ -33,6 +35,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   private final String claim = SqlResources.read("sql/consume/claim-consumer.sql");
   private final JdbcTemplate jdbc;
+  private final IdempotentCaller calls;
   private final PubSubHealthIndicator health;
   private final String consumer;
   private final String subscription;
@@ -41,11 +44,13 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   ConsumerNameLease(
       JdbcTemplate jdbc,
+      IdempotentCaller calls,
       PubSubHealthIndicator health,
       @Value("${twinbox.consumer}") String consumer,
       @Value("projects/${google.cloud.project}/subscriptions/${subscription.name}")
           String subscription) {
     this.jdbc = jdbc;
+    this.calls = calls;
     this.health = health;
     this.consumer = consumer;
     this.subscription = subscription;
@@ -89,7 +94,16 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private boolean claim() {
     boolean ours;
     try {
-      ours = jdbc.update(claim, consumer, subscription) == 1;
+      Description call = calls.describe();
+      ours =
+          jdbc.update(
+                  claim,
+                  consumer,
+                  subscription,
+                  call.repeatSeconds(),
+                  call.routeVersion(),
+                  call.filesVersion())
+              == 1;
     } catch (DataAccessException e) {
       if (SqlState.isSerializationFailure(e)) {
         // Another process has just claimed the name.

@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.database.RestoreCheck;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.LogAndRetry;
 import io.twinbox.errors.RetryException;
@@ -44,6 +45,7 @@ public class DeadLetters implements Processor {
   private final LogAndRetry retries;
   private final LockWaits lockWaits;
   private final RestoreCheck restoreCheck;
+  private final Doubts doubts;
   private final ProducerTemplate routes;
   private final Optional<Traces> traces;
   private final TransactionTemplate transaction;
@@ -55,6 +57,7 @@ public class DeadLetters implements Processor {
       LogAndRetry retries,
       LockWaits lockWaits,
       RestoreCheck restoreCheck,
+      Doubts doubts,
       ProducerTemplate routes,
       Optional<Traces> traces,
       PlatformTransactionManager transactions) {
@@ -64,6 +67,7 @@ public class DeadLetters implements Processor {
     this.retries = retries;
     this.lockWaits = lockWaits;
     this.restoreCheck = restoreCheck;
+    this.doubts = doubts;
     this.routes = routes;
     this.traces = traces;
     this.transaction = new TransactionTemplate(transactions);
@@ -97,8 +101,8 @@ public class DeadLetters implements Processor {
   }
 
   /**
-   * Tries until the database is available. Gives up only if the source closes: another pod could go
-   * on with the ordering key at once, while this one still has later messages.
+   * Tries until the database is available, and not held. Gives up only if the source closes:
+   * another pod could go on with the ordering key at once, while this one still has later messages.
    */
   private void store(List<Map<String, Object>> letters, List<Delivery> messages)
       throws InterruptedException {
@@ -107,7 +111,7 @@ public class DeadLetters implements Processor {
         transaction.execute(status -> send(letters, messages)).forEach(restoreCheck::stored);
         return;
       } catch (RuntimeException | Error e) {
-        if (!messages.get(0).source.isOpen()) {
+        if (!messages.get(0).source.isOpen() || messages.get(0).source.isOutdated()) {
           throw e;
         }
         retries.handleException(e);
@@ -118,6 +122,7 @@ public class DeadLetters implements Processor {
 
   /** Returns the keys of the messages that were not stored before. */
   private List<String> send(List<Map<String, Object>> letters, List<Delivery> messages) {
+    doubts.requireNoHold(messages.get(0));
     messages.forEach(delivery -> delivery.call.releaseRows.run());
     List<String> added = new ArrayList<>();
     for (Map<String, Object> letter : letters) {
@@ -130,6 +135,7 @@ public class DeadLetters implements Processor {
       throw new IllegalStateException(
           "The route dead-letter did not store a message. See docs/edit-built-in-routes.md");
     }
+    doubts.afterStoring(messages, added);
     return added;
   }
 

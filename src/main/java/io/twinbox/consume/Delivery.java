@@ -25,6 +25,11 @@ final class Delivery implements SafeCopyProperty {
     /** False once the process or its route stops. A message that waits is then given up. */
     boolean isOpen();
 
+    /** Whether the message is from a table that may have been restored since. */
+    default boolean isOutdated() {
+      return false;
+    }
+
     /** Whether the message's transaction may take the next stored one of its ordering key. */
     default boolean mayTakeNext() {
       return false;

@@ -2,6 +2,7 @@ package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.FirstQuery;
+import io.twinbox.database.RestoreCheck;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
@@ -52,6 +53,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   private final LockWaits lockWaits;
   private final IdempotentCaller calls;
   private final RestoreCheck restoreCheck;
+  private final Doubts doubts;
   private final SessionReset sessionReset;
   private final String consumer;
 
@@ -60,12 +62,14 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
       LockWaits lockWaits,
       IdempotentCaller calls,
       RestoreCheck restoreCheck,
+      Doubts doubts,
       SessionReset sessionReset,
       @Value("${twinbox.consumer}") String consumer) {
     this.jdbc = jdbc;
     this.lockWaits = lockWaits;
     this.calls = calls;
     this.restoreCheck = restoreCheck;
+    this.doubts = doubts;
     this.sessionReset = sessionReset;
     this.consumer = consumer;
   }
@@ -112,6 +116,7 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   @Override
   public boolean add(Exchange exchange, String key) {
     Delivery delivery = Delivery.of(exchange);
+    doubts.admit(delivery);
     // A shared transaction has taken it already.
     if (TakenKey.of(delivery) == null) {
       takeKey(delivery);

@@ -170,6 +170,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
     private final Map<String, Object> row;
     private final long endOfRun;
+    private final int holds = pause.hold().count();
     private boolean hasNext;
 
     Table(Map<String, Object> row, long endOfRun) {
@@ -188,6 +189,11 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     @Override
     public boolean isOpen() {
       return !routes.getCamelContext().isStopping() && !routes.getCamelContext().isStopped();
+    }
+
+    @Override
+    public boolean isOutdated() {
+      return holds != pause.hold().count();
     }
 
     @Override

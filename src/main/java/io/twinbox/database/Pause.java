@@ -20,8 +20,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Follows the pause of one route set. No work begins while it is paused, and the process confirms
- * the pause when all work has ended. As a poll strategy, it counts each poll as work.
+ * Follows the pause and the hold of one route set. No work begins during either, and the process
+ * confirms a pause when all work has ended. As a poll strategy, it counts each poll as work.
  */
 public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
 
@@ -45,17 +45,24 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private final JdbcClient jdbc;
   private final String part;
   private final String name;
+  private final Hold hold;
   private final LongSupplier clock;
   private volatile Row pause;
   private volatile long readAt;
   private volatile String confirmed;
   private int working;
 
+  /** Ignores a hold. */
+  public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
+    this(jdbc, part, name, Hold.ignored(jdbc), clock);
+  }
+
   /**
    * @param name the consumer for consume, otherwise the topic
    * @param clock in nanoseconds
    */
-  public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
+  Pause(JdbcClient jdbc, String part, String name, Hold hold, LongSupplier clock) {
+    this.hold = hold;
     this.jdbc = jdbc;
     this.part = part;
     this.name = name;
@@ -69,7 +76,9 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     Runnable readIfDue =
         () -> {
           try {
-            if (isOlderThan(BETWEEN_READS) || !Objects.equals(confirmed, toConfirm())) {
+            if (isOlderThan(BETWEEN_READS)
+                || hold.isUnread()
+                || !Objects.equals(confirmed, toConfirm())) {
               refresh();
             }
           } catch (RuntimeException e) {
@@ -82,12 +91,13 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return this;
   }
 
-  /** Reports this process to the database, and reads the pause. */
+  /** Reports this process to the database, and reads the pause and the hold. */
   public void refresh() {
     synchronized (reading) {
       long now = clock.getAsLong();
       String finished = toConfirm();
-      jdbc.sql(REPORT).params(id, part, name, PROCESS, finished).update();
+      hold.refresh(
+          id, beat -> jdbc.sql(REPORT).params(id, part, name, PROCESS, finished, beat).update());
       confirmed = finished;
       Row next = jdbc.sql(READ).params(part, name).query(Row.class).optional().orElse(null);
       boolean hasChanged = !Objects.equals(next, pause);
@@ -114,7 +124,11 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   }
 
   public synchronized boolean allowsWork() {
-    return pause == null && !isOlderThan(MAX_AGE);
+    return pause == null && !hold.isHeld() && !isOlderThan(MAX_AGE);
+  }
+
+  public Hold hold() {
+    return hold;
   }
 
   /** Returns whether work may begin. If so, {@link #end} must follow. */

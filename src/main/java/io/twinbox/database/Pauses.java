@@ -13,8 +13,12 @@ class Pauses {
 
   private final JdbcClient jdbc;
   private final LogAndRetry failures;
+  private final RestoreCheck check;
+  private final RestoreProperties restores;
 
-  Pauses(JdbcClient jdbc, LogAndRetry failures) {
+  Pauses(JdbcClient jdbc, LogAndRetry failures, RestoreCheck check, RestoreProperties restores) {
+    this.check = check;
+    this.restores = restores;
     this.jdbc = jdbc;
     this.failures = failures;
   }
@@ -22,22 +26,22 @@ class Pauses {
   @Bean
   @ConditionalOnRouteSet("consume")
   Pause consumePause(@Value("${twinbox.consumer}") String consumer) {
-    return follow("consume", consumer);
+    return follow("consume", consumer, new Hold(jdbc, check, restores, consumer));
   }
 
   @Bean
   @ConditionalOnRouteSet("dispatch")
   Pause dispatchPause(@Value("${topic.name}") String topic) {
-    return follow("dispatch", topic);
+    return follow("dispatch", topic, new Hold(jdbc, check, restores, ""));
   }
 
   @Bean
   @ConditionalOnRouteSet("produce")
   Pause producePause(@Value("${topic.name}") String topic) {
-    return follow("produce", topic);
+    return follow("produce", topic, Hold.ignored(jdbc));
   }
 
-  private Pause follow(String part, String name) {
-    return new Pause(jdbc, part, name, System::nanoTime).follow(failures);
+  private Pause follow(String part, String name, Hold hold) {
+    return new Pause(jdbc, part, name, hold, System::nanoTime).follow(failures);
   }
 }

@@ -5,258 +5,216 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Which messages {@code inbox-restore} stores, and how. {@link RestoreTest} applies them. */
+/** What {@code restore} and {@code call-settle} decide, with the rights of maintain. */
 class RestoreCommandTest extends CommandTestBase {
 
-  private static final String RESTORE = "inbox-restore --backup=" + hoursAgo(48);
-
-  private JdbcTemplate inbox;
-
   @BeforeEach
-  void consumer() {
-    settings.put("twinbox.consumer", "ledger");
-    inbox = jdbc;
+  void restoredAnHourAgo() throws IOException {
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    jdbc.execute(
+        "DO $$ BEGIN CREATE ROLE restorer LOGIN PASSWORD 'r' IN ROLE twinbox_maintain; EXCEPTION WHEN duplicate_object THEN END $$");
+    settings.put("spring.datasource.username", "restorer");
+    settings.put("spring.datasource.password", "r");
+    settings.put("twinbox.consumer", "charges");
+    jdbc.execute(
+        "INSERT INTO twinbox_database (tables, active_at) VALUES ('other', now() - interval '1 hour')");
+    consumer("charges", TOPIC);
+    jdbc.execute("UPDATE transactional_inbox_consumer SET repeat_call = '23 hours'");
   }
 
-  private static Instant hoursAgo(int hours) {
-    return Instant.now().minus(Duration.ofHours(hours));
+  private void consumer(String name, String topic) {
+    jdbc.update(
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES (?, 's', NULL)",
+        name);
+    jdbc.update(
+        "INSERT INTO twinbox_name VALUES ('topic.name', ?, ?), ('twinbox.consume.key', ?, 'attributes.outbox_id')",
+        name,
+        topic,
+        name);
+    jdbc.update(
+        "INSERT INTO transactional_inbox VALUES (?, 'first', now() - interval '1 day')", name);
   }
 
-  private String published(String payload, String orderingKey, int hoursAgo) {
+  private String emit(String event) {
     return jdbc.queryForObject(
-        """
-        WITH event AS (
-          UPDATE pubsub_outbox SET created_at = now() - ? * interval '1 hour' WHERE id = ? RETURNING *
-        ),
-        claimed AS (DELETE FROM pubsub_outbox_queue WHERE seq IN (SELECT seq FROM event))
-        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
-        SELECT id, topic_name, source, payload_hash, 'm', created_at FROM event
-        RETURNING id
-        """,
-        String.class,
-        hoursAgo,
-        put(payload, "{\"name\": \"%s\"}".formatted(payload), orderingKey));
+        "SELECT outbox_put(?, ?, event_key => ?)", String.class, TOPIC, event, event);
   }
 
-  private void applied(String id) {
-    inbox.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", id);
-  }
-
-  private List<String> stored(String columns) {
-    return inbox.queryForList(
+  private List<String> calls() {
+    return jdbc.queryForList(
         """
-        SELECT concat_ws(': ', convert_from(payload, 'UTF8'), %s)
+        SELECT concat_ws(' ', convert_from(payload, 'UTF8'), CASE WHEN answer IS NOT NULL THEN answer WHEN waived THEN 'waived' ELSE doubt END)
         FROM transactional_inbox_dead_letter
-        JOIN inbox_message USING (id)
+        JOIN transactional_inbox_call USING (consumer, idempotency_key)
         ORDER BY id
-        """
-            .formatted(columns),
+        """,
         String.class);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void storesWhatWasLostInTheOrderOfTheOutbox(boolean sameDatabase) throws IOException {
-    if (!sameDatabase) {
-      String url = createDatabase();
-      inbox = new JdbcTemplate(dataSource(url));
-      settings.put("twinbox.reconcile.inbox.url", url);
-    }
-    actAsMaintain();
-    published("before the subscription", null, 300);
-    applied(published("a1", "a", 60));
-    published("waited during the backup", null, 50);
-    published("a2", "a", 30);
-    published("a3", "a", 1);
-    published("a4 of a long transaction", "a", 20);
-    published("b1", "b", 30);
-    applied(published("b2", "b", 1));
-    published("only waited", "a", 1);
-    jdbc.execute("SELECT outbox_put('refunds', 'of another topic')");
-    String command = RESTORE + " --stopped=" + hoursAgo(10);
-
-    assertThat(run((command + " --reason=INC-7").split(" "))).as("%s", err).isZero();
-    assertThat(stored("state")).isEmpty();
-    assertThat(repair(command))
-        .contains("4 take effect when consume starts", "1 dead letters for another reason");
-    repair(command);
-
-    assertThat(stored("state, call_state"))
-        .containsExactly(
-            "waited during the backup: due",
-            "a2: due",
-            "a3: held back",
-            "a4 of a long transaction: held back",
-            "b1: dead");
-    assertThat(inbox.queryForObject("SELECT count(*) FROM twinbox_audit", Long.class)).isOne();
-  }
-
-  private void actAsMaintain() throws IOException {
-    for (JdbcTemplate database : List.of(jdbc, inbox)) {
-      database.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
-      database.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
-    }
-    jdbc.execute(
-        "DO $$ BEGIN CREATE ROLE restorer LOGIN PASSWORD 'r' IN ROLE twinbox_maintain; EXCEPTION WHEN duplicate_object THEN END $$");
-    for (String prefix : List.of("spring.datasource", "twinbox.reconcile.inbox")) {
-      settings.put(prefix + ".username", "restorer");
-      settings.put(prefix + ".password", "r");
-    }
+  private int settle(String options, String file) throws IOException {
+    topicFile("export.csv", file);
+    return commit("call-settle %s --made=%s".formatted(options, topicDir.resolve("export.csv")));
   }
 
   @Test
-  void callsThatMayHaveBeenMadeAreLeftToAnOperator() throws IOException {
-    topicFile("call.camel.yaml", "");
-    actAsMaintain();
+  void aHoldShowsEverywhereAndOnlyACommittedRestoreEndsIt() throws IOException {
+    emit("lost");
+
+    assertThat(run("restore")).as("%s", err).isZero();
+    assertThat(out.toString())
+        .contains(
+            "is a copy", "1  dead letters", "FROM twinbox_audit", "restore --reason=WHY --yes");
+    commit("resume");
+    assertThat(calls()).isEmpty();
+    assertThat(rows("overview", "name", "state", "health"))
+        .contains("orders held needs repair", "charges held needs repair");
+    assertThat(rows("status", "state")).contains("database held");
+    assertThat(metric("hold", "age_seconds")).doesNotContain("0");
+
+    assertThat(repair("restore"))
+        .contains("The hold has ended", "TWINBOX_CONSUMER=charges", "reconcile --from=");
+    assertThat(repair("restore")).contains("nothing to do", "call-settle");
+    assertThat(metric("hold", "age_seconds")).containsExactly("0");
+    assertThat(calls()).containsExactly("lost recent");
+    assertThat(rows("failures", "advice"))
+        .singleElement()
+        .asString()
+        .contains("call-settle")
+        .doesNotContain("replay");
+  }
+
+  @Test
+  void aConsumerThatCannotBeJudgedIsPausedWithItsCommand() throws IOException {
+    consumer("filtered", TOPIC);
+    consumer("elsewhere", "other");
+    String old = emit("old");
     jdbc.execute(
         """
-        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, due_at)
-        VALUES ('ledger', 'refused', 'm', 'refused', '{}', '402', 10, 'infinity'),
-               ('ledger', 'answered', 'm', 'answered', '{}', 'no account', 1, now()),
-               ('charges', 'other', 'm', 'of another consumer', '{}', '', 1, now());
-        INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, answer)
-        VALUES ('ledger', 'refused', 0, NULL), ('ledger', 'answered', 1, 'paid')
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
+        SELECT id, topic_name, source, payload_hash, 'm', now() - interval '2 hours' FROM pubsub_outbox
         """);
-    published("old", null, 30);
-    published("recent", null, 2);
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('charges', ?)", old);
+    emit("lost");
 
-    assertThat(repair(RESTORE + " --stopped=" + hoursAgo(1)))
+    assertThat(repair("restore"))
         .contains(
-            "1 dead letters with a recent call", "2 dead letters whose call may have been made");
+            "lacks events from before the backup", "the outbox of other is not in this database");
 
-    assertThat(stored("state, call_state"))
-        .containsExactly(
-            "refused: dead: unknown",
-            "answered: due: carried out",
-            "of another consumer: due",
-            "old: dead: unknown",
-            "recent: dead: unknown");
-    assertThat(repair("call-repeat")).contains("0");
-    assertThat(run("reconcile", "--from=" + hoursAgo(48))).isOne();
-    assertThat(out.toString()).contains("2  unknown outcome").doesNotContain("inbox-replay");
-    assertThat(run("inbox-replay", "--error-like=call is recent", "--reason=INC-7")).isZero();
-    assertThat(out.toString()).contains("1");
+    assertThat(rows("pauses", "name", "reason"))
+        .hasSize(2)
+        .allMatch(row -> row.matches("(filtered|elsewhere) .*inbox-restore --backup=.*"));
+    assertThat(jdbc.queryForList("SELECT consumer FROM inbox_message", String.class))
+        .containsExactly("charges");
   }
 
   @Test
-  void anEventThatReturnedToARestoredOutboxMayBeAsOldAsTheBackup() throws IOException {
-    topicFile("call.camel.yaml", "");
-    put("emitted again");
+  void theHoldStaysUntilEachQueryHasRunAgain() {
+    String run =
+        """
+        INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, started_at, finished_at)
+        VALUES ('orders', 's', '', now(), now(), now(), 1, now() - CAST(? AS interval), now())
+        """;
+    jdbc.update(run, "2 hours");
 
-    assertThat(repair(RESTORE + " --with-outbox"))
-        .contains("1 dead letters whose call may have been made");
+    assertThat(commit("restore")).isOne();
+    assertThat(err.toString()).contains("produce has yet to read the lost rows of orders");
+    assertThat(count("twinbox_hold")).isOne();
+
+    jdbc.update(run, "0");
+    repair("restore");
   }
 
   @Test
-  void aRepublishedEventSaysSinceWhenItsCallMayHaveBeenMade() {
-    String published = published("published", null, 0);
-    jdbc.execute("UPDATE pubsub_outbox SET created_at = '2026-01-01 10:00:00.5+01'");
-    String discarded = put("never published").toString();
-    repair("outbox-discard --ids=" + discarded);
+  void nothingLostIsRefusedIfAProcessKnowsBetter() {
+    emit("waiting");
+    repair("restore --nothing-lost");
+    assertThat(count("twinbox_hold") + count("inbox_message") + count("twinbox_restore")).isZero();
 
-    assertThat(repair("outbox-republish --ids=%s,%s".formatted(published, discarded)))
-        .contains("2 2");
+    jdbc.execute("SELECT twinbox_check_database(NULL, gen_random_uuid(), 'lost work')");
 
-    assertThat(
-            jdbc.queryForList(
-                "SELECT attributes ->> 'outbox_created_at' FROM pubsub_outbox ORDER BY seq",
-                String.class))
-        .containsExactly("2026-01-01T09:00:00Z", null);
+    assertThat(commit("restore --nothing-lost")).isOne();
+    assertThat(count("twinbox_hold")).isOne();
   }
 
   @Test
-  void eventsAreStoredUnderTheKeyThatTheConsumerUses() {
-    settings.put("twinbox.consume.key-attribute", "name");
-    published("applied", null, 30);
-    published("lost", null, 30);
-    published("lost", null, 20);
-    put("no name");
-    applied("applied");
+  void aRestoreThatNobodyHasNoticedNeedsTheTimeOfItsBackup() {
+    jdbc.execute("DELETE FROM twinbox_database");
+    emit("lost");
+    String backup = "--backup=" + Instant.now().minusSeconds(48 * 3600);
 
-    repair(RESTORE + " --with-outbox");
+    assertThat(repair("restore")).contains("not held", "--backup");
+    assertThat(run("restore", backup)).isZero();
+    assertThat(count("twinbox_hold")).isZero();
+    repair("restore " + backup);
 
-    assertThat(stored("key, state")).containsExactly("lost: lost: due", "no name: dead");
+    assertThat(calls()).containsExactly("lost old");
   }
 
   @Test
-  void largeEventsKeepTheirOrderAcrossBatches() {
-    for (String payload : List.of("1", "2", "3")) {
-      put(payload.repeat(1_500_000), "{}", "a");
-    }
+  void inboxRestoreEndsTheHoldOfItsConsumerAndTheLastOneThatOfDispatch() {
+    consumer("ledger", TOPIC);
+    String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
+    String held =
+        "SELECT concat_ws(' ', twinbox_is_held('charges'), twinbox_is_held('ledger'), twinbox_is_held(''))";
 
-    repair(RESTORE + " --with-outbox");
-
-    assertThat(stored("state").stream().map(row -> row.substring(1_499_999)))
-        .containsExactly("1: due", "2: held back", "3: held back");
+    repair(command);
+    assertThat(jdbc.queryForObject(held, String.class)).isEqualTo("f t t");
+    settings.put("twinbox.consumer", "ledger");
+    repair(command);
+    assertThat(jdbc.queryForObject(held, String.class)).isEqualTo("f f f");
   }
 
   @Test
-  void eventsThatTheSubscriptionNeverHadAreLeftOut() {
-    published("early", null, 100);
-    published("filtered", null, 30);
-    published("wanted", null, 30);
+  void aReplayReleasesOnlyCallsWhoseKeyIsUnchangedAndRemembered() {
+    emit("with a key");
+    put("without a key");
+    repair("restore");
+    repair("inbox-replay");
+    assertThat(calls()).containsExactly("with a key settled", "without a key unclear");
 
-    repair(RESTORE + " --with-outbox --attributes={\"name\":\"wanted\"}");
-    repair(RESTORE + " --with-outbox --attributes={\"name\":\"early\"} --from=" + hoursAgo(60));
-
-    assertThat(stored("state")).containsExactly("wanted: due");
+    jdbc.execute("UPDATE transactional_inbox_consumer SET call_changed_at = now()");
+    repair("restore --backup=" + Instant.now().minusSeconds(60));
+    repair("inbox-replay");
+    assertThat(calls()).containsExactly("with a key old", "without a key unclear");
   }
 
   @Test
-  void theDatabaseFromBeforeTheRestoreIsRecognized() {
-    applied(published("applied after the backup", null, 30));
-    jdbc.execute("UPDATE transactional_inbox SET created_at = now() - interval '30 hours'");
-    String command = RESTORE + " --stopped=" + hoursAgo(10) + " --reason=INC-7 --yes";
+  void theServicesRecordsSettleCallsAsASpreadsheetSavesThem() throws IOException {
+    List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
+    repair("restore");
+    String file =
+        "\uFEFF%s,\"{\"\"id\"\": 1}\"\r\n %s/2-refund ,\r\n%s,one\r\n%3$s/2,two\r\nfirst,applied\r\n"
+            .formatted(keys.toArray());
 
-    assertThat(run(command.split(" "))).isOne();
-    assertThat(err.toString()).contains("No event is missing here", "may be the old database");
-    assertThat(run((command + " --restored").split(" "))).as("%s", err).isZero();
+    assertThat(settle("--others=waive --ids=d", file)).as("%s", err).isZero();
+    assertThat(settle("--others=make", file)).isOne();
 
-    published("waits in Pub/Sub", null, 11);
-    assertThat(run(command.split(" "))).isZero();
-    assertThat(err.toString()).contains("Warning: consume worked with this database until");
-
-    jdbc.execute("DELETE FROM transactional_inbox");
-    assertThat(run(command.split(" "))).isZero();
-    assertThat(err.toString()).doesNotContain("old database");
+    assertThat(out.toString()).contains("several rows");
+    assertThat(calls()).containsExactly("a {\"id\": 1}", "b ", "c recent", "d waived", "e settled");
   }
 
   @Test
-  void mistakesThatWouldRepeatCallsAreRefused() throws IOException {
-    String command = RESTORE + " --reason=INC-7 --yes";
-    assertThat(run(command.split(" "))).isEqualTo(2);
-    assertThat(err.toString()).contains("either --stopped or --with-outbox");
-    assertThat(run((command + " --stopped=" + hoursAgo(50)).split(" "))).isEqualTo(2);
-    assertThat(run((command + " --stopped=" + hoursAgo(1)).split(" "))).isZero();
-    assertThat(err.toString()).contains("this outbox has never had an event of the topic orders");
+  void noCallIsMadeFromAFileThatMayBeTheWrongOne() throws IOException {
+    String key = emit("a");
+    repair("restore");
 
-    jdbc.execute(
-        "INSERT INTO transactional_inbox_consumer VALUES ('ledger', 's', now() + interval '1 minute')");
-    assertThat(run((command + " --with-outbox").split(" "))).isOne();
-    assertThat(err.toString()).contains("consume was running");
+    assertThat(settle("--others=make", key + ";paid\n")).isEqualTo(2);
+    assertThat(settle("--others=make", "paid," + key + "\n")).isOne();
+    assertThat(out.toString()).contains("does not know");
+    assertThat(calls()).containsExactly("a recent");
 
-    Files.delete(topicDir.resolve("handle.camel.yaml"));
-    assertThat(run((command + " --with-outbox").split(" "))).isEqualTo(2);
-    assertThat(err.toString()).contains("TWINBOX_TOPIC_DIR");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"twinbox.consumer=mail", "TWINBOX_CONSUMER=mail", "\uFEFFtwinbox.consumer=mail"})
-  void warnsInTheFolderOfAnotherConsumer(String setting) throws IOException {
-    topicFile("topic.properties", setting);
-
-    repair(RESTORE + " --stopped=" + hoursAgo(1));
-
-    assertThat(err.toString()).contains("is the folder of the consumer mail");
+    assertThat(settle("--others=make", "Idempotency key,response\n")).isZero();
+    assertThat(calls()).containsExactly("a settled");
+    // Its call may have been made since the export.
+    jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
+    settle("--others=make", "");
+    assertThat(out.toString()).contains("No call is in doubt");
   }
 }

@@ -49,6 +49,7 @@ public class IdempotentCaller {
   private final RequestRunner route;
   private final OpenCalls openCalls;
   private final boolean atMostOnce;
+  private final long repeatSeconds;
   private final Pace pace;
   private final Timer answered = Metrics.timer("twinbox.call", "outcome", "answered");
   private final Timer refused = Metrics.timer("twinbox.call", "outcome", "refused");
@@ -65,6 +66,7 @@ public class IdempotentCaller {
       TwinboxProperties properties,
       CallProperties calls) {
     this.atMostOnce = calls.atMostOnce();
+    this.repeatSeconds = calls.repeatCall().toSeconds();
     this.pace = new Pace(Clock.systemUTC(), atMostOnce);
     this.route = route;
     this.openCalls = openCalls;
@@ -82,6 +84,16 @@ public class IdempotentCaller {
 
   public boolean hasRoute() {
     return hasRoute;
+  }
+
+  /** What a restore has to know of the consumer's call. The fields are null if it has none. */
+  public record Description(Long repeatSeconds, String routeVersion, String filesVersion) {}
+
+  public Description describe() {
+    RouteVersion version = routeVersion;
+    return version == null
+        ? new Description(null, null, null)
+        : new Description(repeatSeconds, version.hash(), version.files());
   }
 
   public Pace pace() {
@@ -110,6 +122,9 @@ public class IdempotentCaller {
     }
     if (known == null || outcome.response != null) {
       pace.passTurn(event.stored());
+    } else if (known.doubt() != null) {
+      pace.passTurn(event.stored());
+      throw new RetryException(Retry.NEVER, known.doubt());
     } else if (known.waived()) {
       outcome.notCarriedOut = true;
       pace.passTurn(event.stored());

@@ -24,6 +24,7 @@ class OpenCalls {
   private final JdbcClient jdbc;
   private final String consumer;
   private final long repeatSeconds;
+  private final boolean obeysHold;
   private final String begin = SqlResources.read("sql/call/begin.sql");
   private final String keepRows = SqlResources.read("sql/call/keep-rows.sql");
   private final String releaseRows = SqlResources.read("sql/call/release-rows.sql");
@@ -31,7 +32,11 @@ class OpenCalls {
   private final String republished = SqlResources.read("sql/call/republished.sql");
 
   OpenCalls(
-      JdbcClient jdbc, CallProperties properties, @Value("${twinbox.consumer}") String consumer) {
+      JdbcClient jdbc,
+      CallProperties properties,
+      @Value("${twinbox.consumer}") String consumer,
+      @Value("${twinbox.restore.hold}") boolean obeysHold) {
+    this.obeysHold = obeysHold;
     this.jdbc = jdbc;
     this.consumer = consumer;
     this.repeatSeconds = properties.repeatCall().toSeconds();
@@ -50,6 +55,7 @@ class OpenCalls {
    * @param finalError the error that has left the call to an operator, or null
    * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the lookups of earlier attempts as JSON, or null
+   * @param doubt why a restore has left the call to an operator, or null
    */
   record Known(
       String key,
@@ -63,7 +69,8 @@ class OpenCalls {
       boolean atMostOnce,
       String finalError,
       boolean partlyDone,
-      String keptRows) {}
+      String keptRows,
+      String doubt) {}
 
   /** Records that a message's call begins. Returns null if the message has nothing to call. */
   Known begin(Event event, RouteVersion routeVersion) {
@@ -75,6 +82,7 @@ class OpenCalls {
         .param("routeVersion", routeVersion.hash())
         .param("filesVersion", routeVersion.files(), Types.VARCHAR)
         .param("oneSuffix", routeVersion.oneSuffix())
+        .param("obeysHold", obeysHold)
         .param("repeatSeconds", repeatSeconds)
         .query(
             (row, number) ->
@@ -90,7 +98,8 @@ class OpenCalls {
                     row.getBoolean("at_most_once"),
                     row.getString("final_error"),
                     row.getBoolean("partly_done"),
-                    row.getString("kept_rows")))
+                    row.getString("kept_rows"),
+                    row.getString("doubt")))
         .optional()
         .orElse(null);
   }

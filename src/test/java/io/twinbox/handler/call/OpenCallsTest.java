@@ -45,7 +45,9 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   private void repeatCall(Duration setting) {
-    table = new OpenCalls(JdbcClient.create(as("consume")), new CallProperties(setting), "ledger");
+    table =
+        new OpenCalls(
+            JdbcClient.create(as("consume")), new CallProperties(setting), "ledger", true);
   }
 
   private DataSource as(String role) {

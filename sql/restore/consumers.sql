@@ -1,0 +1,12 @@
+-- Lists the consumers that are held, with what they have recorded about themselves. A name is NULL if it is not certain.
+SELECT consumer AS name, topic, key_parts, CAST(repeat_call AS text) AS repeat_call,
+       EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = known.consumer) AS has_begun
+FROM (SELECT used_by,
+             CASE WHEN count(*) FILTER (WHERE setting = 'topic.name') = 1 THEN min(value) FILTER (WHERE setting = 'topic.name') END,
+             CASE WHEN count(*) FILTER (WHERE setting <> 'topic.name') = 1 THEN min(value) FILTER (WHERE setting <> 'topic.name') END
+      FROM twinbox_name
+      WHERE setting IN ('topic.name', 'twinbox.consume.key')
+      GROUP BY used_by) AS known (consumer, topic, key_parts)
+FULL JOIN transactional_inbox_consumer USING (consumer)
+WHERE NOT EXISTS (SELECT FROM twinbox_hold WHERE consumer = ANY (released))
+ORDER BY consumer

@@ -1,0 +1,156 @@
+package io.twinbox.command;
+
+import io.twinbox.database.SqlResources;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+
+/** A database that may have been restored, and the transaction that ends its hold. */
+final class RestoredDatabase implements AutoCloseable {
+
+  /**
+   * @param backup null if it is not known
+   */
+  record Hold(Instant heldAt, Instant backup, String cause, String why) {}
+
+  /** A process that has not reported for 15 seconds begins no work. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(16);
+
+  private final Connection connection;
+  private final NamedParameterJdbcTemplate jdbc;
+  private Hold hold;
+  private Instant backup;
+  private Instant until;
+
+  /** Checks the database as a process would, because none may have seen it yet. */
+  RestoredDatabase(Connection connection) throws SQLException {
+    this.connection = connection;
+    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    jdbc = Databases.jdbc(connection);
+    // A row may be 10 MB.
+    jdbc.getJdbcTemplate().setFetchSize(1);
+    check(null);
+  }
+
+  /** Returns null if the outbox is in the consumer's database. */
+  static RestoredDatabase outboxIfSeparate(Databases databases) throws SQLException {
+    return databases.hasSeparateInbox()
+        ? new RestoredDatabase(databases.primary().getConnection())
+        : null;
+  }
+
+  private void check(String finding) {
+    jdbc.getJdbcOperations().queryForMap("SELECT twinbox_check_database(NULL, NULL, ?)", finding);
+    hold =
+        DataAccessUtils.singleResult(
+            jdbc.query("TABLE twinbox_hold", new DataClassRowMapper<>(Hold.class)));
+  }
+
+  /** Holds a database whose restore nobody has noticed. This is committed at once. */
+  void beginHold() {
+    check("operator");
+  }
+
+  /** Null unless it is held. */
+  Hold hold() {
+    return hold;
+  }
+
+  boolean holds(String consumer) {
+    return jdbc.queryForObject(
+        "SELECT twinbox_is_held(:consumer)", Map.of("consumer", consumer), Boolean.class);
+  }
+
+  /**
+   * Waits until the processes know of the hold.
+   *
+   * @param consumer null for all of them
+   */
+  void awaitProcesses(String consumer) throws InterruptedException {
+    Instant end = Instant.now().plus(MAX_WAIT);
+    while (true) {
+      List<String> unaware =
+          jdbc.queryForList(
+              SqlResources.read("sql/restore/unaware-processes.sql"),
+              new MapSqlParameterSource().addValue("consumer", consumer, Types.VARCHAR),
+              String.class);
+      if (unaware.isEmpty()) {
+        return;
+      }
+      if (Instant.now().isAfter(end)) {
+        throw new IllegalStateException(
+            "These processes ignore the hold, because they are of 0.6.0 or have twinbox.restore.hold=false: %s. Stop them, and try again."
+                .formatted(String.join(", ", unaware)));
+      }
+      Thread.sleep(250);
+    }
+  }
+
+  /**
+   * Begins the transaction, and puts in doubt what has happened between two times.
+   *
+   * @param stopped null for now
+   */
+  void begin(Instant given, Instant stopped) throws SQLException {
+    connection.setAutoCommit(false);
+    InboxCopy.recordOperator(jdbc);
+    backup =
+        given == null || (hold != null && hold.backup != null && hold.backup.isBefore(given))
+            ? hold.backup
+            : given;
+    until =
+        jdbc.queryForObject(
+            "SELECT twinbox_begin_restore(:backup, :stopped)",
+            new MapSqlParameterSource()
+                .addValue("backup", backup, Types.OTHER)
+                .addValue("stopped", stopped, Types.OTHER),
+            Instant.class);
+    jdbc.getJdbcOperations().execute("SET LOCAL jit = off");
+  }
+
+  /** Null before {@link #begin}. */
+  Instant backup() {
+    return backup;
+  }
+
+  Instant until() {
+    return until;
+  }
+
+  /**
+   * Comes last, because the heartbeats of processes wait for it until the transaction ends.
+   *
+   * @param consumer null for all of them
+   */
+  void endHold(String consumer, Object reason) {
+    if (hold != null) {
+      jdbc.queryForMap(
+          "SELECT twinbox_end_hold(:began, :consumer, :reason)",
+          new MapSqlParameterSource("reason", reason)
+              .addValue("began", hold.heldAt, Types.OTHER)
+              .addValue("consumer", consumer, Types.VARCHAR));
+    }
+  }
+
+  Connection connection() {
+    return connection;
+  }
+
+  NamedParameterJdbcTemplate jdbc() {
+    return jdbc;
+  }
+
+  /** Rolls back what is not committed. */
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}

@@ -1,0 +1,106 @@
+package io.twinbox.consume;
+
+import com.google.protobuf.util.Timestamps;
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.database.Hold;
+import io.twinbox.database.Pause;
+import io.twinbox.database.SqlResources;
+import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.call.IdempotentCaller;
+import java.sql.Types;
+import java.time.Instant;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Component;
+
+/**
+ * Keeps messages from repeating what a restore has made the database forget. One that may be in
+ * doubt is stored before its first attempt, and the function {@code inbox_doubt_since} decides.
+ */
+@Component
+@ConditionalOnRouteSet("consume")
+class Doubts {
+
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
+  private static final String AFTER_STORING = SqlResources.read("sql/consume/doubt.sql");
+
+  private final JdbcClient jdbc;
+  private final Hold hold;
+  private final IdempotentCaller calls;
+  private final String consumer;
+
+  Doubts(
+      JdbcClient jdbc,
+      Pause consumePause,
+      IdempotentCaller calls,
+      @Value("${twinbox.consumer}") String consumer) {
+    this.jdbc = jdbc;
+    this.hold = consumePause.hold();
+    this.calls = calls;
+    this.consumer = consumer;
+  }
+
+  /** Stops work that began before a hold. Only a transaction's connection has been checked. */
+  void requireNoHold(Delivery delivery) {
+    if (hold.isHeld() || delivery.source.isOutdated()) {
+      throw new RetryException(Retry.IN_TURN, "The database is held, so work that had begun waits");
+    }
+  }
+
+  /** Throws unless the message may take effect now. */
+  void admit(Delivery delivery) {
+    requireNoHold(delivery);
+    if (!delivery.isStored() && mayBeInDoubt(delivery)) {
+      throw new RetryException(Retry.IN_TURN, "Stored before its first attempt, after a restore");
+    }
+  }
+
+  /** A message may have been stored when its consumer was not known to make calls. */
+  void beforeCall(Delivery delivery) {
+    try {
+      admit(delivery);
+    } catch (RetryException e) {
+      calls.pace().passTurn(delivery.isStored());
+      throw e;
+    }
+    if (mayBeInDoubt(delivery)) {
+      run(
+          "SELECT call_doubt(:consumer, :keys, make_interval(secs => :repeatSeconds), false)",
+          new String[] {delivery.key});
+    }
+  }
+
+  /**
+   * @param added the keys of those messages that this transaction has stored
+   */
+  void afterStoring(List<Delivery> messages, List<String> added) {
+    if (!added.isEmpty()
+        && messages.stream().anyMatch(this::mayBeInDoubt)
+        && run(AFTER_STORING, added.toArray(String[]::new)) > 0) {
+      log.error("Messages among {} are in doubt after a restore, and are now dead letters", added);
+    }
+  }
+
+  private long run(String sql, String[] keys) {
+    return jdbc.sql(sql)
+        .param("consumer", consumer)
+        .param("keys", keys)
+        .param("repeatSeconds", calls.describe().repeatSeconds(), Types.BIGINT)
+        .query(Long.class)
+        .single();
+  }
+
+  private boolean mayBeInDoubt(Delivery delivery) {
+    PubsubMessage message = delivery.message;
+    Instant until = hold.doubtUntil();
+    return message.containsAttributes("outbox_doubt")
+        || (until != null
+            && (message.containsAttributes("outbox_created_at")
+                || Timestamps.toMillis(message.getPublishTime()) <= until.toEpochMilli()));
+  }
+}

@@ -1,0 +1,127 @@
+package io.twinbox.database;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.stereotype.Component;
+
+/**
+ * Remembers the last things that this process has committed, and looks for them when it reconnects.
+ * Nothing else tells a restored snapshot from a crash, or a failover that has lost commits from one
+ * that has not.
+ */
+@Component
+public class RestoreCheck implements BeanPostProcessor {
+
+  private record Heartbeat(UUID process, long beat) {}
+
+  private record Work(String key, String kind) {}
+
+  private static final String IDENTIFY = SqlResources.read("sql/hold/identify-database.sql");
+  private static final String FIND_KEY = SqlResources.read("sql/hold/find-key.sql");
+  private static final String RECONNECT = SqlResources.read("sql/hold/reconnect.sql");
+
+  private final AtomicInteger holdsFound = new AtomicInteger();
+  private final Environment settings;
+  private volatile Heartbeat heartbeat;
+  private volatile Work event;
+  private volatile Work call;
+  private String database;
+
+  RestoreCheck(Environment settings) {
+    this.settings = settings;
+  }
+
+  public void applied(String key) {
+    event = new Work(key, "applied");
+  }
+
+  public void stored(String key) {
+    event = new Work(key, "stored");
+  }
+
+  public void called(String key) {
+    call = new Work(key, "called");
+  }
+
+  void reported(UUID process, long beat) {
+    heartbeat = new Heartbeat(process, beat);
+  }
+
+  /** For a hold, which covers everything that may be missing. */
+  void forget() {
+    heartbeat = null;
+    event = null;
+    call = null;
+  }
+
+  /** How often a new connection has found the database held. */
+  int holdsFound() {
+    return holdsFound.get();
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (bean instanceof HikariDataSource pool && pool.getDataSource() != null) {
+      pool.setDataSource(
+          new DelegatingDataSource(pool.getDataSource()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+              return checked(super.getConnection());
+            }
+
+            @Override
+            public Connection getConnection(String user, String password) throws SQLException {
+              return checked(super.getConnection(user, password));
+            }
+          });
+    }
+    return bean;
+  }
+
+  private synchronized Connection checked(Connection connection) throws SQLException {
+    JdbcClient jdbc = JdbcClient.create(new SingleConnectionDataSource(connection, true));
+    Heartbeat last = heartbeat;
+    try {
+      String current = jdbc.sql(IDENTIFY).query(String.class).single();
+      // In the same database, an operator may have deleted a key on purpose.
+      if (last != null && !current.equals(database) && isHeld(jdbc, last)) {
+        holdsFound.incrementAndGet();
+        forget();
+      }
+      database = current;
+      return connection;
+    } catch (DataAccessException e) {
+      connection.close();
+      throw new SQLException(e);
+    }
+  }
+
+  private boolean isHeld(JdbcClient jdbc, Heartbeat last) {
+    boolean hasLostWork =
+        Stream.of(event, call).filter(Objects::nonNull).anyMatch(work -> !has(jdbc, work));
+    return jdbc.sql(RECONNECT)
+        .params(Map.of("process", last.process, "beat", last.beat, "hasLostWork", hasLostWork))
+        .query(Boolean.class)
+        .single();
+  }
+
+  private boolean has(JdbcClient jdbc, Work work) {
+    return jdbc.sql(FIND_KEY)
+        .param("consumer", settings.getProperty("twinbox.consumer"))
+        .params(Map.of("key", work.key, "kind", work.kind))
+        .query(Boolean.class)
+        .single();
+  }
+}

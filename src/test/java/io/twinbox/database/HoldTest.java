@@ -1,0 +1,79 @@
+package io.twinbox.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.testing.TwinboxTest;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/** The rules of a hold. {@link RecoveryTest} has real restores. */
+class HoldTest extends TwinboxTest {
+
+  private Pause process(boolean obeys, String instance) {
+    JdbcClient client = JdbcClient.create(jdbc);
+    Hold hold =
+        new Hold(client, new RestoreCheck(null), new RestoreProperties(obeys, instance), "");
+    Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
+    process.refresh();
+    return process;
+  }
+
+  private boolean isHeldAfter(UUID process, String finding) {
+    return jdbc.queryForObject(
+        "SELECT twinbox_check_database(NULL, ?, ?)", Boolean.class, process, finding);
+  }
+
+  private UUID onlyProcess() {
+    return jdbc.queryForObject("SELECT id FROM twinbox_process", UUID.class);
+  }
+
+  @Test
+  void anotherInstanceIsHeldOnceAndKeepsTheTimeOfItsBackup() {
+    assertThat(process(true, "").allowsWork()).isTrue();
+    Pause old = process(true, "first");
+    assertThat(old.allowsWork()).isTrue();
+    jdbc.execute("UPDATE twinbox_database SET active_at = '2026-01-01Z'");
+
+    assertThat(process(true, "clone").allowsWork()).isFalse();
+    old.refresh();
+    assertThat(old.allowsWork()).isFalse();
+    assertThat(process(false, "clone").allowsWork()).isTrue();
+    assertThat(count("twinbox_hold WHERE backup = '2026-01-01Z'")).isOne();
+
+    jdbc.execute("SELECT twinbox_end_hold(held_at, NULL, 'moved') FROM twinbox_hold");
+    old.refresh();
+    assertThat(old.allowsWork()).isTrue();
+    assertThat(process(true, "clone").allowsWork()).isTrue();
+  }
+
+  @Test
+  void aProcessThatHasLostNothingEndsTheHoldOfAFailoverUntilAnotherKnowsBetter() {
+    process(true, "");
+    UUID old = onlyProcess();
+    jdbc.execute("UPDATE twinbox_database SET timeline = 'earlier'");
+
+    assertThat(process(true, "").allowsWork()).isFalse();
+    assertThat(isHeldAfter(old, "lost nothing")).isFalse();
+    assertThat(isHeldAfter(old, "lost work")).isTrue();
+    assertThat(isHeldAfter(old, "lost nothing")).isTrue();
+  }
+
+  @Test
+  void aProcessThatHasNotSeenTheEndCannotSayThatNothingWasLost() {
+    process(true, "");
+    UUID cutOff = onlyProcess();
+    jdbc.execute("UPDATE twinbox_process SET seen_at = seen_at - interval '1 minute'");
+    jdbc.execute("UPDATE twinbox_database SET timeline = 'earlier'");
+
+    assertThat(isHeldAfter(cutOff, "lost nothing")).isTrue();
+  }
+
+  @Test
+  void theBackupsTimeIsUnknownIfANewProcessHasWorkedSince() {
+    process(true, "");
+
+    assertThat(isHeldAfter(UUID.randomUUID(), "lost heartbeat")).isTrue();
+    assertThat(count("twinbox_hold WHERE backup IS NULL")).isOne();
+  }
+}
