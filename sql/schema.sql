@@ -76,6 +76,8 @@ CREATE TABLE produce_watermark (
   watermark timestamptz NOT NULL,
   until timestamptz,
   updated_at timestamptz NOT NULL DEFAULT now(),
+  -- The twinbox.produce.from of its last run. NULL if 0.6.0 or earlier made all its runs.
+  beginning timestamptz,
   CONSTRAINT produce_watermark_pkey PRIMARY KEY (topic_name, source, backfill)
 );
 
@@ -170,6 +172,12 @@ CREATE TABLE reconcile_result (
   -- maintain removes them after 35 days.
   examples jsonb NOT NULL,
   bytes_billed bigint NOT NULL,
+  -- When the topic or the consumer started, whichever is later. Earlier rows need not be covered.
+  origin timestamptz,
+  -- How many groups were left out, because their newest rows were still on their way.
+  unsettled bigint NOT NULL DEFAULT 0,
+  -- When an operator accepted the difference, or a nightly run of 0.6.0 closed it.
+  accepted_at timestamptz,
   CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
   CONSTRAINT reconcile_result_known CHECK (result = ANY (ARRAY['balanced'::text, 'different'::text, 'not final'::text, 'nothing compared'::text, 'failed'::text]))
 );
@@ -242,6 +250,8 @@ CREATE TABLE transactional_inbox_consumer (
   new_seen_at timestamptz,
   -- When a process of 0.5.0 or earlier, which ignores a pause, was last seen.
   old_seen_at timestamptz,
+  -- When a process last began to read after a minute or more without any.
+  returned_at timestamptz,
   -- When its first process started. NULL if that was one of 0.6.0 or earlier, before the upgrade.
   began_at timestamptz DEFAULT now(),
   -- Its twinbox.consume.repeat-call, or NULL if it is not known to make calls.
@@ -590,6 +600,15 @@ SELECT id,
 FROM pubsub_outbox AS event
 FULL JOIN pubsub_outbox_done AS done USING (id)
 LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
+
+-- The differences that no later run has covered and found balanced, and that no operator has accepted.
+CREATE VIEW reconcile_open AS
+SELECT id, consumer, name, checked_at, since
+FROM reconcile_result AS d
+WHERE result = 'different' AND accepted_at IS NULL
+  AND NOT EXISTS (SELECT FROM reconcile_result
+                  WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
+                    AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
 
 -- Events and messages that are failing or dead. name is their topic or consumer. Those of a group have the same kind of
 -- error, and the same repairs.
@@ -1004,6 +1023,10 @@ FROM twinbox_pause AS p;
 --   Records the tables of a query when its produce starts.
 --   Defined in V39.
 
+-- produce_refuse_copies(its_topic text, its_source text, event_keys text[]) RETURNS boolean
+--   Fails if one of these rows was sent under an earlier name of the topic or the source, and otherwise returns NULL.
+--   Defined in V40.
+
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets where the next run of a source starts. Events that are known already are not published again.
 --   Defined in V4.
@@ -1025,23 +1048,35 @@ FROM twinbox_pause AS p;
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
 
+-- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
+--   Closes the open differences of a pair of totals. It corrects nothing.
+--   Defined in V40.
+
+-- reconcile_arrival(its_consumer text, key_parts text, event uuid) RETURNS timestamptz
+--   When a consumer with a key of its own has applied or last tried an event. NULL if it has not arrived, and -infinity if
+--   its key is unknown.
+--   Defined in V40.
+
 -- reconcile_describe(amounts jsonb) RETURNS text
 --   The first totals or examples of a row of reconcile_result, as one line.
---   Defined in V33.
+--   Defined in V33, V40.
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
 --   Records which pairs a consumer has, and whether they are compared every night.
 --   Defined in V33.
 
+-- reconcile_is_quiet() RETURNS boolean
+--   Whether nothing in this database is paused, and no event is on its way to any of its consumers.
+--   Defined in V40.
+
 -- reconcile_record(comparison jsonb) RETURNS void
 --   Adds a row to reconcile_result.
---   Defined in V32.
+--   Defined in V32, V40.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
---   Where each pair stands. A difference stands until a later run balances whose span covers it. A scheduled run need only
---   cover its end. verdict is the id of that difference, or else of the last result that balanced. unconfirmed_since is NULL
---   unless a nightly run is expected.
---   Defined in V33.
+--   Where each pair stands. verdict is the id of its newest open difference, or else of the last result that balanced.
+--   unconfirmed_since is NULL unless a nightly run is expected.
+--   Defined in V33, V40.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
 --   The events that a consumer has still to apply, as far as this database knows: queued, in Pub/Sub or stored. One is stuck

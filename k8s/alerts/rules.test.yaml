@@ -32,6 +32,8 @@ tests:
         values: 0x10 5x90
       - series: twinbox_reconcile_differing_groups{topic="invoices", consumer="ledger", pair="revenue"}
         values: 0x10 1x90
+      - series: twinbox_reconcile_failed{topic="invoices", consumer="ledger", pair="tax"}
+        values: 0x10 1x90
       - series: twinbox_hold_age_seconds{topic="invoices"}
         values: 0x20 60+60x80
       - series: twinbox_pause_age_seconds{topic="invoices", part="consume", name="ledger"}
@@ -77,6 +79,7 @@ tests:
           - {labels: '{alertname="TwinboxProduceRejected"}', value: 1}
           - {labels: '{alertname="TwinboxRowsChanged"}', value: 1}
           - {labels: '{alertname="TwinboxLedgerDiffers"}', value: 1}
+          - {labels: '{alertname="TwinboxReconcileFailed"}', value: 1}
           - {labels: '{alertname="TwinboxAbsent"}', value: 1}
           - {labels: '{alertname="TwinboxMetricsMissing"}', value: 1}
           - {labels: '{alertname="TwinboxExchangeStuck"}', value: 1}

@@ -118,7 +118,13 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: 'The amounts of consumer {{ $labels.consumer }} differ from BigQuery in {{ $value }} groups of {{ $labels.pair }}'
+            summary: 'The amounts of consumer {{ $labels.consumer }} differ in {{ $value }} groups of {{ $labels.pair }}'
+        - alert: TwinboxReconcileFailed
+          expr: max by (topic, consumer, pair) (twinbox_reconcile_failed) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: 'The scheduled reconcile of consumer {{ $labels.consumer }} has failed for {{ $labels.pair }}'
         # Two nights, and two hours for the run.
         - alert: TwinboxReconcileOverdue
           expr: max by (topic, consumer, pair) (twinbox_reconcile_unconfirmed_seconds) > 50 * 3600

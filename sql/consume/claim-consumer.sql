@@ -4,6 +4,7 @@ INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_s
 VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now())
 ON CONFLICT ON CONSTRAINT transactional_inbox_consumer_pkey
 DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at = now(),
+              returned_at = CASE WHEN known.seen_at < now() - interval '1 minute' THEN now() ELSE known.returned_at END,
               repeat_call = excluded.repeat_call, route_version = excluded.route_version, files_version = excluded.files_version,
               call_changed_at = CASE WHEN (known.route_version, known.files_version) IS DISTINCT FROM (excluded.route_version, excluded.files_version)
                                      THEN now() ELSE known.call_changed_at END

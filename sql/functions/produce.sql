@@ -193,6 +193,30 @@ AS $$
   ON CONFLICT DO NOTHING
 $$;
 
+-- ==== produce_refuse_copies, from V40__open_differences.sql
+-- Fails if one of these rows was sent under an earlier name of the topic or the source, and otherwise returns NULL.
+
+CREATE FUNCTION produce_refuse_copies(its_topic text, its_source text, event_keys text[])
+RETURNS boolean
+LANGUAGE sql
+SET search_path FROM CURRENT
+AS $$
+  WITH earlier AS MATERIALIZED (
+    SELECT DISTINCT topic_name, source
+    FROM produce_watermark AS w
+    WHERE (topic_name = its_topic OR topic_name IN (
+             SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
+      -- One that still runs is a second source or topic, whose keys may be the same.
+      AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
+                        AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
+  )
+  SELECT twinbox_refuse(format(
+    'This range has rows that were already sent as the topic %s with the source %s. They would take effect again, so backfill only from twinbox.produce.from on. If that name is still in use beside this one, repeat the backfill after its next run',
+    topic_name, source)) IS NULL
+  FROM earlier
+  WHERE EXISTS (SELECT FROM unnest(event_keys) AS key WHERE outbox_origin(outbox_event_id(topic_name, source, key)) IS NOT NULL)
+$$;
+
 -- ==== produce_set_watermark, from V4__operations.sql
 -- Sets where the next run of a source starts. Events that are known already are not published again.
 

@@ -1,4 +1,4 @@
--- Lists what reconcile has found when it compared the amounts of the topic's consumers with BigQuery's, newest first.
+-- Lists what reconcile has found when it compared the amounts of the topic's consumers, newest first.
 -- @limit=20  At most this many
 SELECT checked_at, consumer, name, result, differing, since, until, scheduled, groups,
        reconcile_describe(totals) AS totals, reconcile_describe(examples) AS differences, reason, bytes_billed,

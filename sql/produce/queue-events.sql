@@ -17,6 +17,8 @@ queued AS (
   FROM page, (SELECT min(backup), max(doubt_until) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days') AS restore (backup, until)
   -- The setting spares the outbox's trigger a second check.
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
+    AND (SELECT CASE WHEN :#${properties:twinbox.produce.until} <> '' THEN produce_refuse_copies(
+           :#${properties:topic.name}, :#${properties:twinbox.source}, ARRAY(SELECT event_key FROM page WHERE known_hash IS NULL)) END) IS NULL
   -- Only a page with ordering keys needs the order of its rows. By id, two runs that queue the same rows cannot deadlock.
   ORDER BY CASE WHEN NOT EXISTS (SELECT FROM page WHERE ordering_key IS NOT NULL) THEN id END, line
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING

@@ -1,20 +1,27 @@
 -- Adds up each group, keeps those that differ, and returns the sums over all groups. Different currencies are not added up.
 WITH summed AS MATERIALIZED (
-  SELECT names, total, sum(bigquery) AS bigquery, sum(postgres) AS postgres
+  SELECT names, total, sum(bigquery) FILTER (WHERE abs(bigquery) < 'Infinity') AS bigquery, sum(postgres) FILTER (WHERE abs(postgres) < 'Infinity') AS postgres,
+         CASE WHEN max(abs(coalesce(bigquery, postgres))) >= 'Infinity' THEN 'NaN'
+              WHEN coalesce(sum(bigquery), 0) = coalesce(sum(postgres), 0) THEN 'equal'
+              WHEN max(watermark) >= :settled THEN 'unsettled'
+              WHEN max(watermark) < :from AND sum(postgres) IS NULL AND CAST(:from AS timestamptz) <= CAST(:origin AS timestamptz) THEN 'before the start'
+              ELSE 'different' END AS state
   FROM twinbox_amount
   GROUP BY names, total
 ),
 different AS (
   INSERT INTO twinbox_difference
-  SELECT :pair, *
+  SELECT :pair, names, total, bigquery, postgres
   FROM summed
-  WHERE coalesce(bigquery, 0) <> coalesce(postgres, 0)
+  WHERE state IN ('different', 'NaN')
   RETURNING names
 )
-SELECT ARRAY[currency] AS names, total, coalesce(sum(bigquery), 0) AS bigquery, coalesce(sum(postgres), 0) AS postgres,
-       count(*) AS groups,
-       bool_or(bigquery <> 0 OR postgres <> 0) AS has_amounts,
-       (SELECT count(DISTINCT names) FROM different) AS differing
-FROM (SELECT *, names[(:currency)] AS currency FROM summed) AS summed
+SELECT ARRAY[currency] AS names, total,
+       coalesce(sum(bigquery) FILTER (WHERE counts), 0) AS bigquery, coalesce(sum(postgres) FILTER (WHERE counts), 0) AS postgres,
+       count(*) FILTER (WHERE counts) AS groups,
+       bool_or(counts AND (bigquery <> 0 OR postgres <> 0)) AS has_amounts,
+       (SELECT count(DISTINCT names) FROM different) AS differing, EXISTS (SELECT FROM summed WHERE state = 'NaN') AS has_nan,
+       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled') AS unsettled
+FROM (SELECT *, names[(:currency)] AS currency, state IN ('equal', 'different', 'NaN') AS counts FROM summed) AS summed
 GROUP BY currency, total
 ORDER BY currency, total

@@ -1,36 +1,19 @@
--- Lists the events of a time span that BigQuery, the outbox or the consumer has. The temporary table source_event holds BigQuery's.
-WITH source AS (
-  SELECT event_key, outbox_event_id(:topic, :source, event_key) AS id, count(*) AS copies, min(watermark) AS watermark
-  FROM source_event
-  GROUP BY event_key
-),
-received AS (
-  -- Keys of another form are from other publishers.
-  SELECT CASE WHEN key ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN CAST(key AS uuid) END AS id
-  FROM (SELECT consumer, idempotency_key, created_at FROM transactional_inbox
-        UNION ALL
-        SELECT consumer, key, last_failed_at FROM inbox_message) AS message (consumer, key, at)
-  WHERE consumer = :consumer AND at >= :from AND at < :until
-),
--- Events that services put into the outbox are not in BigQuery.
-others AS (
-  SELECT id FROM pubsub_outbox WHERE topic_name = :topic AND created_at >= :from AND created_at < :until
-  UNION
-  SELECT id
-  FROM pubsub_outbox_done AS d
-  WHERE topic_name = :topic AND done_at >= :from AND done_at < :until
-    AND NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = d.id)
-  UNION
-  SELECT id
-  FROM produce_changed
-  WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash AND last_seen_at >= :from AND last_seen_at < :until
-  UNION
-  SELECT id
-  FROM received AS r
-  WHERE id IS NOT NULL
-    AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = r.id)
-    AND NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = r.id)
-)
-SELECT id, s.event_key, s.copies, s.watermark
-FROM source AS s
-FULL JOIN others USING (id)
+-- Notes where each event of a time span is seen: 1 in BigQuery (source_event), 2 published, 4 applied, 8 in the outbox, 16 in need of a closer look.
+INSERT INTO sighting (id, place, event_key, watermark)
+SELECT outbox_event_id(:topic, :source, event_key), 1, event_key, watermark FROM source_event
+UNION ALL
+SELECT *, NULL, NULL
+FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub_outbox_done WHERE topic_name = :topic AND done_at >= :from AND done_at < :until
+      UNION ALL
+      SELECT twinbox_uuid(idempotency_key), 4 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND created_at < :until
+      UNION ALL
+      SELECT id, 8 FROM pubsub_outbox WHERE topic_name = :topic AND created_at >= :from AND created_at < :until
+      UNION ALL
+      SELECT id, 16 FROM pubsub_outbox_queue JOIN pubsub_outbox USING (seq, topic_name) WHERE topic_name = :topic
+      UNION ALL
+      SELECT twinbox_uuid(key), 16 FROM inbox_message WHERE consumer = :consumer AND (last_failed_at >= :from AND last_failed_at < :until OR state = 'discarded')
+      UNION ALL
+      SELECT id, 16 FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash
+      OFFSET 0) AS seen (id, place)
+-- Keys of another form are from other publishers.
+WHERE id IS NOT NULL

@@ -1,6 +1,13 @@
--- Says how far each row of events.sql (event) has come on its way from BigQuery through the outbox and Pub/Sub to the consumer.
+-- Says how far the events of one slice of events.sql have come on their way from BigQuery through the outbox and Pub/Sub to the consumer.
+WITH event AS MATERIALIZED (
+  SELECT id, min(event_key) AS event_key, count(*) FILTER (WHERE place = 1) AS copies, min(watermark) AS watermark,
+         -- Published and applied, and nothing else. Such events are only counted.
+         bit_or(place) & 22 = CASE WHEN coalesce(:consumer, '') = '' THEN 2 ELSE 6 END AND count(*) FILTER (WHERE place = 1) < 2 AS is_done
+  FROM sighting_slice
+  GROUP BY id
+),
 -- The first of each ordering key, if it is dead. It holds back the others until an operator acts.
-WITH dead_letter AS MATERIALIZED (
+dead_letter AS MATERIALIZED (
   SELECT ordering_key, id, key
   FROM (SELECT DISTINCT ON (ordering_key) ordering_key, id, key, state, replay
         FROM inbox_message
@@ -17,8 +24,9 @@ dead_event AS MATERIALIZED (
   JOIN pubsub_outbox AS o USING (seq)
   WHERE due_at = 'infinity'
 )
-SELECT e.id, coalesce(e.event_key, c.event_key) AS event_key, e.copies, c.id IS NOT NULL AS changed, e.watermark, d.done_at, l.id AS dead_letter,
-       coalesce(dead_letter.key, CAST(dead_letter.id AS text), CAST(dead_event.id AS text)) AS held_by,
+INSERT INTO followed
+SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NULL, e.watermark, d.done_at, l.id,
+       coalesce(dead_letter.key, CAST(dead_letter.id AS text), CAST(dead_event.id AS text)),
        CASE
          WHEN l.state = 'discarded' AND l.call_state IN ('carried out', 'unknown') THEN 'discarded after a call'
          WHEN d.discard_reason IS NOT NULL AND q.seq IS NULL OR l.state = 'discarded' THEN 'discarded'
@@ -37,25 +45,40 @@ SELECT e.id, coalesce(e.event_key, c.event_key) AS event_key, e.copies, c.id IS 
          -- The subscription's longest retry delay is 10 minutes. A message that failed longer ago is not tried again.
          WHEN f.last_failed_at > now() - interval '15 minutes' THEN 'failing'
          WHEN d.done_at > now() - interval '15 minutes' THEN 'in flight'
-         WHEN d.done_at > CAST(:paused_at AS timestamptz) - interval '15 minutes' AND d.done_at > now() - interval '7 days' THEN 'paused'
+         WHEN d.done_at >= :lost_before THEN CASE WHEN CAST(:paused_at AS timestamptz) IS NULL THEN 'waiting' ELSE 'paused' END
+         WHEN d.done_at < :consumer_start THEN 'before the consumer began'
          WHEN o.id IS NOT NULL THEN 'lost'
          WHEN d.id IS NOT NULL THEN 'lost and deleted'
-         WHEN e.event_key IS NULL OR r.event_key IS NOT NULL THEN 'rejected'
+         WHEN r.event_key IS NOT NULL THEN 'rejected'
+         WHEN e.watermark < start.beginning THEN 'before the start'
+         WHEN e.event_key IS NULL THEN 'rejected'
          -- Each run of produce also reads the lookback before its watermark.
          WHEN e.watermark < w.watermark - CAST(:lookback AS interval) THEN 'missing'
          ELSE 'unread'
-       END AS state
+       END,
+       start.beginning
 FROM event AS e
-LEFT JOIN pubsub_outbox AS o ON o.id = e.id
+-- With OFFSET 0, the large tables are not read in full for each slice.
+LEFT JOIN LATERAL (SELECT id, seq, topic_name, created_at FROM pubsub_outbox WHERE id = e.id OFFSET 0) AS o ON true
 LEFT JOIN pubsub_outbox_queue AS q ON q.seq = o.seq
-LEFT JOIN pubsub_outbox_done AS d ON d.id = e.id
+LEFT JOIN LATERAL (SELECT id, topic_name, done_at, discard_reason FROM pubsub_outbox_done WHERE id = e.id OFFSET 0) AS d ON true
 LEFT JOIN (SELECT DISTINCT event_key
            FROM produce_reject
            WHERE topic_name = :topic AND source = :source) AS r ON r.event_key = e.event_key
 LEFT JOIN produce_changed AS c ON c.id = e.id AND c.accepted_hash IS DISTINCT FROM c.payload_hash
 LEFT JOIN produce_watermark AS w ON w.topic_name = :topic AND w.source = :source AND w.backfill = ''
-LEFT JOIN transactional_inbox AS i ON i.consumer = :consumer AND i.idempotency_key = CAST(e.id AS text)
+CROSS JOIN greatest(w.beginning, CAST(:produce_from AS timestamptz)) AS start (beginning)
+LEFT JOIN LATERAL (SELECT consumer FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = CAST(e.id AS text) OFFSET 0) AS i ON true
 LEFT JOIN transactional_inbox_failure AS f ON f.consumer = :consumer AND f.idempotency_key = CAST(e.id AS text)
 LEFT JOIN inbox_message AS l ON l.consumer = :consumer AND l.key = CAST(e.id AS text)
 LEFT JOIN dead_letter ON dead_letter.ordering_key = l.ordering_key
 LEFT JOIN dead_event ON dead_event.ordering_key = q.ordering_key
+WHERE NOT is_done
+  AND (e.copies > 0 OR c.last_seen_at >= :from AND c.last_seen_at < :until
+       OR coalesce(o.topic_name, d.topic_name, :topic) = :topic
+          AND coalesce(o.created_at, d.done_at, l.last_failed_at, CASE WHEN i.consumer IS NOT NULL THEN CAST(:from AS timestamptz) END) <@ tstzrange(:from, :until))
+UNION ALL
+SELECT count(*), NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, CASE WHEN coalesce(:consumer, '') = '' THEN 'published' ELSE 'applied' END, NULL
+FROM event
+WHERE is_done
+HAVING count(*) > 0

@@ -1,8 +1,8 @@
--- Returns the time in BigQuery before which every row has become an event that has settled. Events from :moving_since on may not have.
+-- Returns the time in BigQuery before which every row has become an event that has settled. Events from :waiting_since on may not have.
 WITH source AS (
   SELECT source, max(started_at) AS last_run,
          -- A run that has succeeded has read all rows, except those that may still appear within its lookback.
-         max(started_at) FILTER (WHERE error IS NULL AND finished_at < :moving_since) AS read_at,
+         max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
          greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback
   FROM produce_run
   WHERE topic_name = :topic AND backfill = ''
@@ -15,7 +15,7 @@ scheduled AS (
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days'
   UNION ALL
   -- The events come from a service, from another consumer, or from another database.
-  SELECT CAST(:moving_since AS timestamptz) - lookback, lookback
+  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
@@ -24,14 +24,20 @@ settled AS (
            -- The events of a backfill are from the past. A step that has not ended after two hours has died.
            SELECT min(since)
            FROM produce_run
-           WHERE topic_name = :topic AND backfill <> '' AND coalesce(finished_at, started_at + interval '2 hours') >= :moving_since))) AS until,
+           WHERE topic_name = :topic AND backfill <> '' AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since))) AS until,
          max(lookback) AS lookback
   FROM scheduled
 )
-SELECT until, until > now() - lookback - interval '2 days' AS is_recent,
-       (SELECT error IS NOT NULL
-        FROM produce_run
-        WHERE topic_name = :topic AND backfill = '' AND finished_at IS NOT NULL
-        ORDER BY started_at DESC
-        LIMIT 1) IS TRUE AS produce_fails
-FROM settled
+SELECT until AS settled, :waiting > 0 OR until <= now() - lookback - interval '2 days' AS is_behind, :moving + :waiting = 0 AS is_idle, is_quiet,
+       -- In one database, a row and its event are committed together.
+       CASE WHEN is_quiet AND :has_outbox AND NOT :is_separate THEN :waiting_since ELSE until END AS settled_in_postgres,
+       coalesce(:cause, CASE
+         WHEN :waiting > 0 THEN format('The consumer is down, has just come back, or is still applying old events. Events that wait for it: %s.', :waiting)
+         WHEN (SELECT error IS NOT NULL FROM produce_run WHERE topic_name = :topic AND backfill = '' AND finished_at IS NOT NULL ORDER BY started_at DESC LIMIT 1)
+           THEN 'The last run of produce has failed. Run the command produce-runs to see why.'
+         WHEN :moving > 0 THEN format('Events on their way: %s.', :moving)
+         WHEN :has_source THEN 'produce may not have read the newest rows yet.'
+         ELSE 'The events of the newest rows may not have arrived yet.' END)
+       || CASE WHEN until > :from THEN to_char(until AT TIME ZONE 'UTC', '" Only rows from before "YYYY-MM-DD"T"HH24:MI:SS"Z have settled."')
+               ELSE ' No part of this span has settled.' END AS cause
+FROM settled, (SELECT :moving + :waiting = 0 AND reconcile_is_quiet()) AS database (is_quiet)

@@ -19,7 +19,7 @@ BEGIN
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
-             WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
+             WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies') THEN 'twinbox_produce'
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
@@ -34,7 +34,7 @@ BEGIN
         'produce_set_watermark', 'produce_clear_rejects', 'produce_accept_changed', 'reconcile_expect', 'reconcile_status', 'twinbox_audit_add', 'call_repeat', 'call_answer',
         'call_answer_all', 'call_start_over', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
-        'produce_similar_topics', 'produce_record_tables',
+        'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies', 'reconcile_accept', 'reconcile_arrival', 'reconcile_is_quiet',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
@@ -110,7 +110,7 @@ BEGIN
     inbox_message, twinbox_failure,
     produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed
     TO twinbox_maintain;
-  GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result TO twinbox_maintain;
+  GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
   GRANT UPDATE (examples) ON reconcile_result TO twinbox_maintain;
   -- Locking a row takes an UPDATE right. This column is generated, so nobody can write it.
@@ -137,15 +137,16 @@ BEGIN
     EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_reconcile', current_schema());
   END IF;
 
-  GRANT SELECT ON transactional_inbox, produce_watermark, produce_changed, produce_run TO twinbox_reconcile;
+  GRANT SELECT ON transactional_inbox, transactional_inbox_consumer, produce_watermark, produce_changed, produce_run, reconcile_open TO twinbox_reconcile;
+  GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
-  GRANT SELECT (topic_name, checked_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
+  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (seq, topic_name, ordering_key, due_at) ON pubsub_outbox_queue TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, done_at, discard_reason) ON pubsub_outbox_done TO twinbox_reconcile;
   GRANT SELECT (topic_name, source, event_key) ON produce_reject TO twinbox_reconcile;
   GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
   GRANT SELECT (id, consumer, key, state, call_state, replay, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
-  GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_record TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
 END
 $$;

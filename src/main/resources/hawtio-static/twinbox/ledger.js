@@ -12,6 +12,7 @@ const SHOWN = 5;
 const TITLES = {
   balanced: 'is balanced',
   different: 'does not balance',
+  accepted: 'has a difference that was accepted',
   overdue: 'has not balanced for two nights',
   'not compared yet': 'has not been compared yet',
 };
@@ -29,9 +30,12 @@ const fraction = (text) => (text?.split('.')[1] ?? '').replace(/(?<=..)0+$/, '')
 const amount = (text, decimals) => text.split('.')[0].replace(/\B(?=(\d{3})+$)/g, ',').replace('-', '−')
   + (decimals ? `.${fraction(text).padEnd(decimals, '0')}` : '');
 
+/** @type {(row: Row) => string} the side that says how it should be */
+const source = (row) => ('expected' in row ? 'expected' : 'bigquery');
+
 /** @type {(row: Row, side: string, all: Row[]) => string} with the decimals that all amounts of its column need */
 const aligned = (row, side, all) => amount(row[side], Math.max(
-  ...all.filter(({ column }) => column === row.column).flatMap((other) => [fraction(other.bigquery).length, fraction(other.postgres).length])));
+  ...all.filter(({ column }) => column === row.column).flatMap((other) => [fraction(other[source(other)]).length, fraction(other.postgres).length])));
 
 /** @type {(row: Row, all: Row[]) => string} */
 const groupName = (row, all) =>
@@ -43,7 +47,7 @@ function amounts(label, rows, all) {
   const cell = (side) => (/** @type {Row} */ row) => (row[side] ? aligned(row, side, all) : h('span', { className: 'twinbox-subtle' }, 'missing'));
   return rows.length > 0 && h('div', { className: 'twinbox-amounts' }, rowsTable(label, rows, {
     [label]: (row) => h('span', { title: Object.keys(row.group ?? {}).join(' · ') }, groupName(row, all) || 'All groups'),
-    BigQuery: cell('bigquery'),
+    [source(rows[0]) === 'expected' ? 'Expected' : 'BigQuery']: cell(source(rows[0])),
     PostgreSQL: cell('postgres'),
     Difference: (row) => (/[1-9]/.test(row.difference)
       ? h('b', null, row.difference.startsWith('-') ? '' : '+', aligned(row, 'difference', all))
@@ -64,8 +68,9 @@ function balance(pair) {
   const totals = JSON.parse(pair.totals);
   return h(React.Fragment, null,
     terms(totals.map((row) => [`${groupName(row, totals) || 'Total'} on both sides`,
-      h('b', { className: 'twinbox-figure' }, aligned(row, row.postgres ? 'postgres' : 'bigquery', totals))])),
-    terms([['Last balanced', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', number(pair.groups)]]));
+      h('b', { className: 'twinbox-figure' }, aligned(row, row.postgres ? 'postgres' : source(row), totals))])),
+    terms([['Last balanced', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', number(pair.groups)]]),
+    pair.reason && h('p', null, pair.reason));
 }
 
 /** @param {Row} pair */
@@ -79,7 +84,8 @@ function difference(pair) {
     amounts('Total', totals, [...totals, ...examples]),
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
-      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They stand until a nightly run balances, or another run that covers this span.'));
+      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They stand until a run that covers this span balances, or you ',
+      link('operations', { run: 'reconcile-accept' }, 'accept them'), '.'));
 }
 
 /** @param {Row} pair */
@@ -99,7 +105,7 @@ export function Ledgers({ facts }) {
     return h(ui.Card, { key: name, isCompact: true, className: 'twinbox-card', 'data-health': facts.find((fact) => fact.name === name)?.health ?? 'ok' },
       h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
         h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no verdict'}`),
-        h('small', null, pair.unconfirmed_since ? 'Compared with BigQuery every night' : 'Compared with BigQuery on demand')),
+        h('small', null, pair.unconfirmed_since ? 'Compared every night' : 'Compared on demand')),
       h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
   }));
 }

@@ -162,7 +162,7 @@ final class CheckCommand implements Callable<Integer> {
         totals.parseInPostgres(session);
       }
     }
-    if (local != null && !local.bigQuery().isEmpty()) {
+    if (local != null && !pair.isInPostgres() && !local.bigQuery().isEmpty()) {
       local.withRows(
           Folders.withQuery(pair.folder()),
           note -> {},

@@ -2,7 +2,6 @@ package io.twinbox.command;
 
 import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.database.OwnSessions;
-import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Timestamp;
 import java.time.Instant;
 import javax.sql.DataSource;
 import org.postgresql.PGConnection;
@@ -80,20 +78,6 @@ final class Databases {
     }
   }
 
-  /** Returns when the consumer was paused, or null. */
-  Instant pausedAt() throws SQLException {
-    try (Connection inbox = connectToInbox()) {
-      Timestamp at =
-          jdbc(inbox)
-              .getJdbcOperations()
-              .queryForObject(
-                  SqlResources.read("sql/reconcile/paused-at.sql"),
-                  Timestamp.class,
-                  environment.getProperty("twinbox.consumer", ""));
-      return at == null ? null : at.toInstant();
-    }
-  }
-
   /** Uses the same isolation level as the pods, whatever the database's default is. */
   private DataSource dataSource(String url, String login) {
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
@@ -155,6 +139,9 @@ final class Databases {
                 "COPY (%s WHERE consumer = '%s' AND %s) TO STDOUT"
                     .formatted(select, consumer, condition))) {
       statement.execute("CREATE TEMPORARY TABLE %s AS %s WITH NO DATA".formatted(table, select));
+      // Built afterwards, it would need large temporary files.
+      statement.execute(
+          "CREATE INDEX ON pg_temp.%s (%s)".formatted(table, columns.split(",", 2)[0]));
       outbox
           .unwrap(PGConnection.class)
           .getCopyAPI()

@@ -94,7 +94,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
       amount.group().forEach((name, value) -> row.put(name, Objects.toString(value, "(null)")));
       // In capitals, so that they cannot be the name of a group's column.
       row.put("Column", amount.column());
-      row.put("BigQuery", number(amount.bigQuery()));
+      row.put(amount.side(), number(amount.bigQuery()));
       row.put("PostgreSQL", number(amount.postgres()));
       row.put("Difference", number(amount.difference()));
       rows.add(row);

@@ -2,14 +2,12 @@ package io.twinbox.command;
 
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.reconcile.Balance;
+import io.twinbox.command.reconcile.Settlement;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.reconcile.TotalsReconciler;
 import io.twinbox.config.KeyProperties;
-import io.twinbox.config.TopicSettings;
-import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
-import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.SourceEvents;
 import java.io.IOException;
@@ -19,8 +17,8 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -42,60 +40,68 @@ final class ReconciledFolder implements AutoCloseable {
   /** What has kept the folder from being reconciled, or null. */
   String error;
 
+  /** Whether the query has returned no row, although the topic has events in the span. */
+  boolean readNothing;
+
   private final String program;
   private final Consumer<String> progress;
+  private final boolean mayLackOutbox;
   private Connection inbox;
+  private Settlement settled;
+  private String topic;
+
+  /** The earliest row whose event may still take effect, as far as is known. */
+  private Instant openSince = Instant.MIN;
 
   /**
    * @param ownFolder the folder that a command would use if it were run as reconcile was
+   * @param mayLackOutbox whether an outbox without the topic means that it is in another database
    */
-  ReconciledFolder(Path dir, Path ownFolder, Consumer<String> progress) {
+  ReconciledFolder(Path dir, Path ownFolder, boolean mayLackOutbox, Consumer<String> progress) {
+    this.mayLackOutbox = mayLackOutbox;
     this.dir = dir;
     this.program = Shell.program(dir, ownFolder);
     this.progress = progress;
   }
 
   /**
-   * @param until null for where events have settled
+   * Follows the events, and compares the amounts. If the former fails, it throws after the latter.
+   *
+   * @param from null for the previous period, and what is open from before it
+   * @param until null for now, and for amounts for where events have settled
    */
-  void compareAmounts(Environment settings, Instant from, Instant until, boolean scheduled)
-      throws SQLException, InterruptedException {
-    MisnamedFiles.totalsIn(dir).forEach(file -> notes.add(file.toString()));
+  void reconcile(Environment settings, Instant from, Instant until, int limit, boolean scheduled)
+      throws SQLException, IOException, InterruptedException {
+    topic = settings.getProperty("topic.name");
     List<TotalsFiles> pairs = TotalsFiles.in(dir);
-    if (pairs.isEmpty()) {
-      if (Folders.hasHandler(dir)) {
-        notes.add(
-            "No amounts were compared, because the folder has no totals (docs/reconcile.md).");
-      }
-      return;
+    MisnamedFiles.totalsIn(dir).forEach(file -> notes.add(file.toString()));
+    if (pairs.isEmpty() && Folders.hasHandler(dir)) {
+      notes.add("No amounts were compared, because the folder has no totals (docs/reconcile.md).");
     }
     Databases databases = new Databases(settings);
+    Instant end = until == null ? Instant.now() : until;
     inbox = databases.connectToInbox();
-    TotalsReconciler ledger;
-    try (Connection outbox =
-        databases.hasSeparateInbox() ? databases.primary().getConnection() : null) {
-      ledger = new TotalsReconciler(settings, outbox, inbox, from, until, progress);
+    try (Connection outbox = databases.primary().getConnection()) {
+      settled = Settlement.begin(settings, outbox, inbox, from, end);
+      databases.exposeInboxTo(outbox, settled.time("from"));
+      settled.settle(outbox, inbox, databases.hasSeparateInbox());
+      TotalsReconciler ledger = new TotalsReconciler(settings, inbox, settled, progress);
+      RuntimeException failure = null;
+      try {
+        followEvents(settings, outbox, end, limit, ledger);
+      } catch (RuntimeException e) {
+        failure = e;
+        error = TotalsReconciler.describe(e);
+      }
+      for (TotalsFiles pair : pairs) {
+        balances.add(ledger.compare(pair, until, error, scheduled));
+      }
+      if (failure != null) {
+        throw failure;
+      }
     }
-    for (TotalsFiles pair : pairs) {
-      balances.add(ledger.compare(pair, scheduled));
-    }
-  }
-
-  /** Follows the events as far as the keys and the database allow, and notes where that ends. */
-  void followEventsIfPossible(Environment settings, Instant from, Instant until, int limit)
-      throws SQLException, IOException, InterruptedException {
-    if (!isConsumer(settings)) {
-      followEvents(settings, from, until, limit);
-    } else if (!hasOutbox(settings)) {
-      notes.add(
-          "No events were followed, because the outbox of this database has none of the topic.");
-    } else if (hasOwnKey(settings)) {
-      notes.add(
-          "Events were followed only as far as Pub/Sub, because the consumer has a key of its own.");
-      followEvents(
-          TopicSettings.with(settings, Map.of("twinbox.consumer", "")), from, until, limit);
-    } else {
-      followEvents(settings, from, until, limit);
+    if (pairs.isEmpty()) {
+      close();
     }
   }
 
@@ -107,48 +113,66 @@ final class ReconciledFolder implements AutoCloseable {
     return !KeyProperties.of(settings).parts().equals(List.of(KeyProperties.OUTBOX_ID));
   }
 
-  private static boolean hasOutbox(Environment settings) throws SQLException {
-    try (Connection outbox = new Databases(settings).primary().getConnection()) {
-      return Databases.jdbc(outbox)
-          .queryForObject(
-              SqlResources.read("sql/reconcile/has-topic.sql"),
-              SqlOperations.settings(settings),
-              Boolean.class);
+  /** Follows the events as far as the keys and the database allow, and notes where that ends. */
+  private void followEvents(
+      Environment settings, Connection outbox, Instant until, int limit, TotalsReconciler ledger)
+      throws InterruptedException {
+    if (isConsumer(settings) && !settled.is("has_outbox") && mayLackOutbox) {
+      notes.add(
+          "No events were followed, because the outbox of this database has none of the topic.");
+      openSince = Instant.MAX;
+      return;
+    } else if (isConsumer(settings) && hasOwnKey(settings)) {
+      notes.add(
+          "Events were followed only as far as Pub/Sub, because the consumer has a key of its own.");
+      settled.facts().addValue("consumer", "");
     }
-  }
-
-  void followEvents(Environment settings, Instant from, Instant until, int limit)
-      throws SQLException, IOException, InterruptedException {
-    Databases databases = new Databases(settings);
-    try (Connection outbox = databases.primary().getConnection()) {
-      Reconciliation reconciliation = new Reconciliation(outbox);
-      if (Folders.hasQuery(dir)) {
-        readBigQuery(settings, from, until, reconciliation);
-      }
-      databases.exposeInboxTo(outbox, from);
-      states.addAll(
-          reconciliation.run(settings, from, until, limit, databases.pausedAt(), program));
+    Reconciliation reconciliation = new Reconciliation(outbox);
+    Progress read = new Progress(progress);
+    if (Folders.hasQuery(dir)) {
+      Path query = dir.resolve("query.sql");
+      SourceEvents events =
+          new SourceEvents(settings, query, settled.time("from"), until, ledger.limit());
+      ledger.run(events.job());
+      events.read(read, reconciliation::add);
+    }
+    if (read.rows() > MANY_EVENTS) {
+      progress.accept("Looking up %,d events in the outbox and the inbox.".formatted(read.rows()));
+    }
+    states.addAll(reconciliation.run(settled.facts(), until, limit, program));
+    openSince = reconciliation.openSince;
+    if (Folders.hasQuery(dir) && read.rows() == 0) {
+      readNothing = !states.isEmpty();
+      notes.add(
+          "No events were compared with BigQuery, because query.sql returns no rows for this span%s. If its watermarks are ids, set --from=1970-01-01."
+              .formatted(readNothing ? ", although the topic has events in that time" : ""));
     }
     if (states.isEmpty()) {
       notes.add("No events were compared, because this span has none.");
     }
   }
 
-  private void readBigQuery(
-      Environment settings, Instant from, Instant until, Reconciliation reconciliation)
-      throws InterruptedException {
-    long maxBytes = settings.getRequiredProperty("twinbox.produce.max-bytes-billed", Long.class);
-    SourceEvents events =
-        new SourceEvents(settings, dir.resolve("query.sql"), from, until, maxBytes);
-    events.announceCost(progress);
-    Progress read = new Progress(progress);
-    events.read(read, progress, reconciliation::add);
-    if (read.rows() == 0) {
-      notes.add(
-          "No events were compared with BigQuery, because query.sql returns no rows for this span. If its watermarks are ids, set --from=1970-01-01.");
-    } else if (read.rows() > MANY_EVENTS) {
-      progress.accept("Looking up %,d events in the outbox and the inbox.".formatted(read.rows()));
+  /** Returns why booking the differences of a result could count an amount twice, or null. */
+  String whyUnsafe(Balance balance, List<ReconciledFolder> all) {
+    if (balance.result() != Balance.Result.DIFFERENT || balance.reason() != null) {
+      return balance.result() == Balance.Result.BALANCED ? null : balance.reason();
     }
+    List<ReconciledFolder> path = all.stream().filter(f -> f == this || f.reads(topic)).toList();
+    Instant origin = settled.time("origin");
+    if (settled.count("lost") > 0
+        || path.stream().anyMatch(f -> f.openSince.isBefore(balance.until()))) {
+      return "Events of this span may still take effect. Repair those that reconcile reports, and run it again.";
+    } else if (settled.is("has_source") && path.stream().noneMatch(f -> f.reads(topic))) {
+      return "Rows may not have been sent yet. Run reconcile on the folder that has the topic's query.sql.";
+    }
+    Stream<State> found = path.stream().flatMap(f -> f.states.stream());
+    return balance.since().isBefore(origin) && found.anyMatch(s -> s.state().startsWith("before"))
+        ? "The span has rows from before the topic or the consumer started. Set --from=" + origin
+        : null;
+  }
+
+  private boolean reads(String name) {
+    return name.equals(topic) && Folders.hasQuery(dir);
   }
 
   /** How many events are on their way. */

@@ -103,7 +103,7 @@ public final class Folders {
 
   /** Returns the names of a folder's pairs of totals, including those that lack a file. */
   public static List<String> totals(Path dir) {
-    return list(dir, "[!.]*.totals.{bigquery,postgres}.sql").stream()
+    return list(dir, "[!.]*.totals.{bigquery,expected,postgres}.sql").stream()
         .map(file -> name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", ""))
         .distinct()
         .toList();

@@ -74,7 +74,7 @@ public final class MisnamedFiles {
   private static boolean isMisnamedTotals(Path file) {
     String name = Folders.name(file);
     return name.matches("(?i)(?=.*total).*\\b(bigquery|bq|postgres\\w*|pg)\\b.*[^~]")
-        && !name.matches(".+\\.totals\\.(bigquery|postgres)\\.sql");
+        && !name.matches(".+\\.totals\\.(bigquery|expected|postgres)\\.sql");
   }
 
   /** Finds tests that are misnamed, or in a subfolder. */

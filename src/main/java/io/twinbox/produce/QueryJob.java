@@ -125,7 +125,7 @@ public final class QueryJob {
    * Whether a run that has thrown is known to cost nothing. BigQuery does not bill a job that it
    * has rejected or that has failed, unless it was stopped. It does bill one that we lost track of.
    */
-  boolean failedForFree() {
+  public boolean failedForFree() {
     try {
       Job job = bigQuery.getJob(id);
       if (job == null) {

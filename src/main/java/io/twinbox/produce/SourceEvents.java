@@ -6,7 +6,6 @@ import io.twinbox.files.Folders;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
 /**
@@ -37,19 +36,16 @@ public final class SourceEvents {
     job = runner.dryRun(Folders.name(file), rows.setQuery(keys));
   }
 
-  /** Reports what the query will cost, and throws if that is too much. */
-  public void announceCost(Consumer<String> report) {
-    job.announceCost(report, "twinbox.produce.max-bytes-billed");
+  public QueryJob job() {
+    return job;
   }
 
   /**
-   * Runs the query.
+   * Reads the result, after the job has run.
    *
    * @param event is given the key and the watermark of each event; either may be null
    */
-  public void read(Progress progress, Consumer<String> warning, BiConsumer<String, Instant> event)
-      throws InterruptedException {
-    job.run(warning);
+  public void read(Progress progress, BiConsumer<String, Instant> event) {
     job.forEachRow(
         progress,
         row ->

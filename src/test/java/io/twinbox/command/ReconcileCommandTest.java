@@ -11,6 +11,7 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,19 @@ class ReconcileCommandTest extends TwinboxTest {
   }
 
   @Test
+  void aQueryThatReturnsNoRowWhileTheTopicHasEventsHasNoVerdict() throws Exception {
+    topicFile(
+        "query.sql",
+        "SELECT CAST(id AS STRING) AS event_key, '' AS payload, TIMESTAMP_MICROS(id) AS watermark FROM UNNEST([1, 2]) AS id WHERE id >= UNIX_MICROS(@since) AND id < UNIX_MICROS(@until)");
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('ledger', ?)", put("1").toString());
+
+    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+      assertThat(reconcile(settings().withProperty("bigquery.emulator.host", bigQuery.url())))
+          .isEqualTo(4);
+    }
+  }
+
+  @Test
   void anUnreachableInboxIsNotSomethingToRepair() {
     String nowhere = "jdbc:postgresql://127.0.0.1:%d/inbox".formatted(FreePort.next());
     MockEnvironment settings = settings().withProperty("twinbox.reconcile.inbox.url", nowhere);
@@ -206,7 +220,7 @@ class ReconcileCommandTest extends TwinboxTest {
     jdbc.execute(
         """
         INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
-        VALUES (gen_random_uuid(), 'orders', 'service', '', 'm', now() - interval '1 hour')
+        VALUES (gen_random_uuid(), 'orders', 'service', '', 'm', now() - interval '8 days')
         """);
 
     assertThat(reconcile(settings())).isEqualTo(1);
@@ -223,7 +237,7 @@ class ReconcileCommandTest extends TwinboxTest {
     jdbc.execute(
         """
         INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
-        SELECT gen_random_uuid(), 'orders', 'service', '', 'm', now() - hours * interval '1 hour' FROM generate_series(1, 3) AS hours
+        SELECT gen_random_uuid(), 'orders', 'service', '', 'm', now() - hours * interval '1 hour' FROM unnest(ARRAY[1, 3, 7 * 24 + 1]) AS hours
         """);
     new JdbcTemplate(dataSource(inboxUrl))
         .execute(
@@ -232,6 +246,24 @@ class ReconcileCommandTest extends TwinboxTest {
     reconcile(settings().withProperty("twinbox.reconcile.inbox.url", sameDatabase ? "" : inboxUrl));
 
     assertThat(output.toString()).contains("2  paused", "1  lost");
+  }
+
+  @Test
+  @Tag("slow")
+  void moreEventsThanFitIntoMemoryAreFollowedWithoutTemporaryFiles() {
+    jdbc.execute(
+        """
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
+        SELECT CAST(lpad(to_hex(n), 32, '0') AS uuid), 'orders', 'service', '', 'm', now() - interval '8 days' FROM generate_series(1, 700000) AS n;
+        INSERT INTO transactional_inbox SELECT 'ledger', id, done_at FROM pubsub_outbox_done OFFSET 3;
+        ANALYZE
+        """);
+
+    reconcile(
+        settings()
+            .withProperty("spring.datasource.url", databaseUrl + "?options=-ctemp_file_limit=0"));
+
+    assertThat(output.toString()).contains("699,997  applied", "3  lost and deleted");
   }
 
   @Test
@@ -274,15 +306,16 @@ class ReconcileCommandTest extends TwinboxTest {
   private static void seedInbox(JdbcTemplate database, int events) {
     database.execute(
         """
-        INSERT INTO transactional_inbox (consumer, idempotency_key)
-        SELECT 'ledger', CAST(outbox_event_id('orders', 'orders-source', 'e' || n) AS text)
+        INSERT INTO transactional_inbox (consumer, idempotency_key, created_at)
+        SELECT 'ledger', CAST(outbox_event_id('orders', 'orders-source', 'e' || n) AS text), now() - interval '1 hour'
         FROM generate_series(1, %d) AS n
         WHERE n NOT BETWEEN 2 AND 10;
         INSERT INTO transactional_inbox_failure (consumer, idempotency_key, last_error, last_failed_at)
         VALUES ('ledger', CAST(outbox_event_id('orders', 'orders-source', 'e8') AS text), 'no account', now()),
                ('ledger', CAST(outbox_event_id('orders', 'orders-source', 'e10') AS text), 'no account', now() - interval '1 hour');
-        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)
-        VALUES ('ledger', CAST(outbox_event_id('orders', 'orders-source', 'e9') AS text), 'm', '', '{}', 'no account', 10)
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, last_dead_at)
+        VALUES ('ledger', CAST(outbox_event_id('orders', 'orders-source', 'e9') AS text), 'm', '', '{}', 'no account', 10, now() - interval '30 minutes');
+        INSERT INTO transactional_inbox_consumer (consumer, subscription, seen_at) VALUES ('ledger', 's', now() + interval '1 hour')
         """
             .formatted(events));
   }
@@ -310,6 +343,7 @@ class ReconcileCommandTest extends TwinboxTest {
         .withProperty("twinbox.consumer", "ledger")
         .withProperty("twinbox.produce.lookback", "1h")
         .withProperty("twinbox.produce.max-bytes-billed", "1000000")
+        .withProperty("twinbox.produce.max-bytes-billed-per-day", "1000000000")
         .withProperty("spring.datasource.url", databaseUrl)
         .withProperty("spring.datasource.username", LocalPostgres.USER)
         .withProperty("spring.datasource.password", LocalPostgres.PASSWORD)

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.database.SqlResources;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aDifferenceStandsUntilARunThatCoversItBalances() throws IOException {
+  void aDifferenceStandsUntilARunThatCoversItBalancesOrItIsAccepted() throws IOException {
     record("balanced", true, 1, 20);
     assertThat(amounts("state", "health", "detail"))
         .containsExactly(
@@ -43,11 +44,26 @@ class ReconcileResultsTest extends CommandTestBase {
     assertThat(amounts("state")).containsExactly("balanced");
     record("different", false, 1, 21);
     record("balanced", true, 10, 23);
+    assertThat(metric("reconcile", "differing_groups")).containsExactly("1");
+    assertThat(repair("reconcile-accept --name=revenue")).contains("accepted");
     assertThat(metric("reconcile", "differing_groups")).containsExactly("0");
     record("failed", true, 10, 24);
     assertThat(amounts("state", "health", "detail").get(0))
         .startsWith("failed delayed Balanced from 2026-01-10");
     assertThat(rows("reconcile-results --limit=2", "result")).containsExactly("failed", "balanced");
+  }
+
+  @Test
+  void theUpgradeLeavesClosedWhatANightlyRunOfTheLastVersionHasClosed() throws IOException {
+    record("different", false, 1, 5);
+    record("balanced", true, 10, 20);
+    record("different", false, 2, 6);
+    String migration = SqlResources.read("sql/schema/V40__open_differences.sql");
+
+    jdbc.execute(
+        migration.substring(migration.indexOf("UPDATE"), migration.indexOf("CREATE VIEW")));
+
+    assertThat(jdbc.queryForList("SELECT id FROM reconcile_open", Long.class)).containsExactly(3L);
   }
 
   @Test

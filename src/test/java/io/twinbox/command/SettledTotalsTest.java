@@ -2,9 +2,9 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.database.SqlResources;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("slow")
 class SettledTotalsTest extends TotalsTestBase {
 
-  private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   private UUID event;
 
   @BeforeEach
@@ -106,15 +105,82 @@ class SettledTotalsTest extends TotalsTestBase {
     assertResult("balanced", now, "--until=" + now);
   }
 
-  @Test
-  void theSpanEndsBeforeTheBacklogOfAPausedConsumer() throws Exception {
+  private void publishTwentyMinutesAgo() {
     publish();
+    runConsumerSince(daysAgo(100));
     jdbc.execute(
         """
         UPDATE pubsub_outbox_done SET done_at = now() - interval '20 minutes';
-        INSERT INTO twinbox_pause (part, name, reason, paused_at) VALUES ('consume', 'ledger', 'INC-7', now() - interval '30 minutes')
+        UPDATE pubsub_outbox SET created_at = now() - interval '20 minutes'
         """);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "INSERT INTO twinbox_pause (part, name, reason) VALUES ('consume', 'ledger', 'INC-7')",
+        "SELECT twinbox_pause('consume', 'ledger', 'INC-7'); SELECT twinbox_resume('consume', 'ledger', 'INC-7')",
+        "UPDATE transactional_inbox_consumer SET seen_at = now() - interval '2 minutes'",
+        "DELETE FROM transactional_inbox_consumer"
+      })
+  void aBacklogIsNotFinalButACentBeforeItIsFound(String pausedResumedOrDown) throws Exception {
+    publishTwentyMinutesAgo();
+    jdbc.execute(pausedResumedOrDown);
+
+    assertResult("not final", ago(240));
+    assertThat(out.toString()).doesNotContain("\"lost\"", "outbox-republish");
+    assertThat(csv("--until=" + now)).singleElement().asString().contains("not listed: ");
+
+    jdbc.execute("UPDATE booking SET amount = 10.01");
+    assertResult("different", ago(240));
+    assertThat(csv()).singleElement().asString().endsWith("10.00,10.01,0.01");
+  }
+
+  @Test
+  void aConsumerThatHasJustComeBackMayHaveABacklog() {
+    publishTwentyMinutesAgo();
+    jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
+
+    jdbc.update(
+        SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null);
+
+    assertResult("not final", ago(240));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
+  void anEventIsLostOnlyOnceItsConsumerNoLongerGetsOldOnes(String keyParts) throws Exception {
+    topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
+    UUID other = put("{\"id\": \"other\"}");
+    publishTwentyMinutesAgo();
+    jdbc.update(
+        "INSERT INTO transactional_inbox VALUES ('ledger', ?)",
+        keyParts.equals("payload.id") ? "other" : other.toString());
+    assertResult("not final", ago(240));
+
+    jdbc.execute("UPDATE transactional_inbox SET created_at = now() - interval '20 minutes'");
+    assertResult("different", ago(65));
+    assertThat(csv())
+        .singleElement()
+        .asString()
+        .contains("not listed: Events of this span may still");
+  }
+
+  @Test
+  void aSumWithARowThatHasNotSettledIsLeftOutAndClosesNoDifference() throws Exception {
+    settings.put("twinbox.consumer", "ledger");
+    totals(
+        "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
+        "SELECT customer, sum(amount) AS total FROM booking GROUP BY 1");
+    row("sum", "EUR", "10", "1", ago(300).toString());
+    assertResult("different", ago(240));
+
+    row("sum", "EUR", "32", null, ago(1).toString());
     assertResult("balanced", ago(240));
+
+    assertThat(balance().get("unsettled").asInt()).isEqualTo(2);
+    assertThat(balance().at("/totals/0/bigquery").asText()).isEqualTo("10");
+    assertThat(rows("reconcile-status", "state")).containsExactly("different");
   }
 
   @Test
@@ -129,6 +195,7 @@ class SettledTotalsTest extends TotalsTestBase {
     assertThat(balance().get("differences").findValuesAsText("difference"))
         .containsExactly("0.01", "-5");
     assertThat(balance().get("reason").asText()).contains("2 events are dead or failing");
+    assertThat(csv()).singleElement().asString().contains("not listed: 2 events are dead");
   }
 
   @Test

@@ -92,6 +92,59 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
+  void anAmountThatIsNaNNamesItsGroupAndTheOtherPairsGoOn() throws Exception {
+    row("broken", "EUR", "1", "NaN", JANUARY);
+    row("fine", "EUR", "1", "1", JANUARY);
+    topicFile("rows.totals.bigquery.sql", "SELECT COUNT(*) AS total FROM billing.usage");
+    topicFile("rows.totals.postgres.sql", "SELECT count(*) AS total FROM booking");
+
+    assertThat(reconcile(FROM, UNTIL)).isOne();
+
+    assertThat(out.toString())
+        .containsSubsequence(
+            "Different: revenue, 1 of 2 groups", "NaN", "broken", "Balanced: rows");
+    assertThat(csv(FROM, UNTIL))
+        .singleElement()
+        .asString()
+        .contains("not listed: An amount is NaN");
+  }
+
+  @Test
+  void aStatementMayHaveSlicesAndTheOperatorsOfJsonb() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    totals(
+        "SELECT SUM(amount) AS total FROM billing.usage",
+        """
+        SELECT sum(((ARRAY[amount])[1:1])[1]) AS total -- :nothing?
+        FROM booking
+        WHERE arrived >= :since::date AND to_jsonb(booking) ? 'amount' AND to_jsonb(booking) ?? 'customer'
+          AND customer <> ':until?' AND arrived < :until
+        """);
+
+    assertThat(reconcile(FROM, UNTIL)).as("%s", out).isZero();
+  }
+
+  @Test
+  void aPolicyThatHidesRowsFailsTheRunInsteadOfMakingADifference() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    jdbc.execute(
+        "ALTER TABLE booking ENABLE ROW LEVEL SECURITY; GRANT SELECT ON booking TO twinbox_maintain");
+    settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
+
+    assertThat(reconcile(FROM, UNTIL)).isOne();
+
+    assertThat(out.toString()).contains("Failed: revenue", "row-level security policy");
+    jdbc.execute(
+        "CREATE VIEW all_bookings AS TABLE booking; GRANT SELECT ON all_bookings TO twinbox_maintain");
+    totals(
+        "SELECT SUM(amount) AS total FROM billing.usage",
+        "SELECT sum(amount) AS total FROM all_bookings");
+    assertThat(reconcile(FROM, UNTIL)).as("%s", out).isZero();
+  }
+
+  @Test
   void twoEmptySidesAreNotBalanced() throws Exception {
     totals(
         "SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage",
@@ -113,7 +166,10 @@ class TotalsTest extends TotalsTestBase {
         List.of(
             List.of(
                 "SELECT 1.5 AS total", one, "bigquery.sql: column total is not an exact number"),
-            List.of(one, "SELECT 1::float8 AS total", "postgres.sql: column total is not an exact"),
+            List.of(
+                one,
+                "SELECT 1::float8 AS total",
+                "postgres.sql: column total is not an exact number. Cast and round"),
             List.of("SELECT 1 AS amount", one, "bigquery.sql: no column is compared"),
             List.of(one + ", 'a' AS x", one, "[total, x], but"),
             List.of(one + ", [1] AS x", one, "column x cannot name a group"),
@@ -153,6 +209,37 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
+  void theTopicsQueryAndAQueryThatWasStoppedCountTowardsTheDailyLimit() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    String billed = "SELECT bytes_billed FROM reconcile_result ORDER BY id DESC LIMIT 1";
+    bigQuery.faults().failJobs(1, 400, "stopped");
+    assertThat(result(FROM, UNTIL)).isEqualTo("failed");
+    assertThat(jdbc.queryForObject(billed, Long.class)).isPositive();
+
+    topicFile("query.sql", QUERY);
+    put("queued");
+    assertThat(result(FROM, UNTIL)).isEqualTo("balanced");
+    assertThat(jdbc.queryForObject(billed, Long.class)).isEqualTo(2 * 10_485_760);
+  }
+
+  @Test
+  @Tag("slow")
+  void aNightlyRunThatCannotFollowTheEventsFailsAndRaisesAnAlert() throws Exception {
+    row("a", "EUR", "1", "1", JANUARY);
+    put("queued");
+    jdbc.execute("ALTER TABLE produce_reject RENAME TO out_of_reach");
+
+    assertThat(reconcile(FROM, UNTIL, "--scheduled")).isOne();
+
+    assertThat(out.toString()).contains("Failed: revenue", "the events could not be followed");
+    assertThat(metric("reconcile", "failed")).containsExactly("1");
+    jdbc.execute("ALTER TABLE out_of_reach RENAME TO produce_reject");
+    assertThat(reconcile(FROM, UNTIL)).isZero();
+    assertThat(metric("reconcile", "failed")).containsExactly("0");
+  }
+
+  @Test
+  @Tag("slow")
   void withoutAFolderTheJsonIsStillAListOfStates() throws Exception {
     row("a", "EUR", "100", "10", JANUARY);
     put("queued");
@@ -178,6 +265,7 @@ class TotalsTest extends TotalsTestBase {
     assertThat(reconcile(FROM)).isOne();
 
     assertThat(out.toString())
-        .containsSubsequence("query.sql:1:", "Balanced", "mails", "1  queued", "has no totals");
+        .containsSubsequence(
+            "query.sql:1:", "The amounts are equal", "mails", "1  queued", "has no totals");
   }
 }

@@ -5,16 +5,26 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.springframework.util.StringUtils;
 
 /** A consumer with a pair of totals, over the tables billing.usage and booking. */
 abstract class TotalsTestBase extends CommandTestBase {
 
   static final String PROPERTIES = "topic.name=orders\ntwinbox.consumer=ledger\n";
 
+  static final String QUERY =
+      "SELECT customer AS event_key, CAST(amount AS STRING) AS payload, arrived AS watermark FROM billing.usage WHERE arrived >= @since AND arrived < @until";
+
+  final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   LocalBigQuery bigQuery;
 
   @BeforeEach
@@ -77,6 +87,45 @@ abstract class TotalsTestBase extends CommandTestBase {
     return run(
         Stream.concat(Stream.of("reconcile", topicDir.toString()), Stream.of(options))
             .toArray(String[]::new));
+  }
+
+  /** Returns the lines that --csv writes below its header. */
+  List<String> csv(String... options) throws IOException {
+    Path file = topicDir.resolve("differences.csv");
+    reconcile(StringUtils.addStringToArray(options, "--csv=" + file));
+    return Files.readAllLines(file).stream().skip(1).toList();
+  }
+
+  /** Returns the result of the first pair. */
+  String result(String... options) {
+    reconcile(StringUtils.addStringToArray(options, "--json"));
+    return balance().path("result").asText();
+  }
+
+  String daysAgo(int days) {
+    return now.minus(Duration.ofDays(days)).toString();
+  }
+
+  /** The consumer began then, and is still reading. */
+  void runConsumerSince(String time) {
+    jdbc.update(
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at, seen_at) VALUES ('ledger', 's', CAST(? AS timestamptz), now() + interval '1 h')",
+        time);
+  }
+
+  /** Adds a published event of the source usage, which the consumer may have applied at once. */
+  void published(String key, String time, boolean applied) {
+    jdbc.update(
+        """
+        WITH done AS (
+          INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
+          VALUES (outbox_event_id('orders', 'usage', ?), 'orders', 'usage', '', 'm', CAST(? AS timestamptz))
+          RETURNING id, done_at)
+        INSERT INTO transactional_inbox SELECT 'ledger', id, done_at FROM done WHERE ?
+        """,
+        key,
+        time,
+        applied);
   }
 
   /** The first pair of the first folder, after --json. */

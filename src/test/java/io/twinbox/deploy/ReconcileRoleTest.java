@@ -133,7 +133,12 @@ class ReconcileRoleTest {
                   AND proname <> 'outbox_put_accept_maps' -- Open to all: it finishes what an administrator has begun.
                 """,
                 String.class))
-        .containsExactlyInAnyOrder("reconcile_record", "reconcile_unapplied", "inbox_spell");
+        .containsExactlyInAnyOrder(
+            "reconcile_record",
+            "reconcile_unapplied",
+            "reconcile_arrival",
+            "reconcile_is_quiet",
+            "inbox_spell");
   }
 
   @ParameterizedTest

@@ -194,6 +194,7 @@ class OperateTest extends DeployedTest {
         "accept-changed||why",
         "reconcile-status",
         "reconcile-results|",
+        "reconcile-accept|revenue|why",
         "produce-clear-rejects|why"
       })
   void everyOperationRunsWithTheRightsOfMaintain(String call) throws Exception {

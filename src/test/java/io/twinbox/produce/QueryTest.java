@@ -160,13 +160,15 @@ class QueryTest extends ProduceFixture {
   /** The keys that the command reconcile reads. */
   private static List<String> reconciled(Consumer<String> warnings) throws InterruptedException {
     List<String> keys = new ArrayList<>();
-    new SourceEvents(
+    SourceEvents events =
+        new SourceEvents(
             twinbox.getEnvironment(),
             QUERY_FILE,
             Instant.EPOCH,
             Instant.parse("2027-01-01T00:00:00Z"),
-            BILLED)
-        .read(new Progress(line -> {}), warnings, (key, watermark) -> keys.add(key));
+            BILLED);
+    events.job().run(warnings);
+    events.read(new Progress(line -> {}), (key, watermark) -> keys.add(key));
     return keys;
   }
 

@@ -56,6 +56,25 @@ class SeparateRunsTest extends TwinboxTest {
         "SELECT twinbox_accept_name(setting, used_by, 'sales', 'test') FROM twinbox_name WHERE setting = 'query.sql'");
     produce("topic.name=sales", advice);
     assertThat(count("pubsub_outbox")).isEqualTo(7);
+
+    assertThat(backfill("topic.name=sales")).isNotZero();
+    assertThat(count("pubsub_outbox")).isEqualTo(7);
+  }
+
+  @Test
+  void aBackfillSendsNoRowOfAnEarlierSourceAgainButThoseOfASecondSource() {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'test')");
+    produce("twinbox.source=new", "twinbox.produce.from=2026-03-01T10:00:01Z");
+
+    assertThat(backfill("twinbox.source=new")).isNotZero();
+    assertThat(count("produce_run WHERE error LIKE '%already sent as the topic orders%'")).isOne();
+    assertThat(count("pubsub_outbox")).isEqualTo(5);
+
+    produce();
+    assertThat(backfill("twinbox.source=new")).isZero();
+    assertThat(count("pubsub_outbox")).isEqualTo(10);
   }
 
   @Test
@@ -165,6 +184,16 @@ class SeparateRunsTest extends TwinboxTest {
         "shop",
         "orders",
         IntStream.range(from, until).mapToObj(i -> row.formatted(i, time)).toList());
+  }
+
+  private int backfill(String name) {
+    return SpringApplication.exit(
+        start(
+            "produce",
+            name,
+            "twinbox.produce.from=2026-03-01T00:00:00Z",
+            "twinbox.produce.until=2026-03-02T00:00:00Z",
+            "bigquery.emulator.host=" + bigQuery.url()));
   }
 
   private void produce(String... settings) {

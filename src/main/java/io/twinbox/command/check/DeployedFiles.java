@@ -72,7 +72,8 @@ final class DeployedFiles {
         .filter(
             name ->
                 NEEDED.contains(name)
-                    || name.matches(".+\\.(operation|metric|totals\\.(bigquery|postgres))\\.sql")
+                    || name.matches(
+                        ".+\\.(operation|metric|totals\\.(bigquery|expected|postgres))\\.sql")
                     || used.contains(Folders.absolute(topicDir.resolve(name))))
         .toList();
   }

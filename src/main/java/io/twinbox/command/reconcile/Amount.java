@@ -3,17 +3,23 @@ package io.twinbox.command.reconcile;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
 /**
  * One total of one group, on both sides.
  *
- * @param bigQuery null if that side does not have the group
+ * @param side what the side that says how it should be is called
+ * @param bigQuery the amount of that side, or null if it does not have the group
  * @param postgres null if that side does not have the group
  */
 public record Amount(
-    Map<String, String> group, String column, BigDecimal bigQuery, BigDecimal postgres) {
+    String side,
+    Map<String, String> group,
+    String column,
+    BigDecimal bigQuery,
+    BigDecimal postgres) {
 
   /** Gives both sides the same number of decimals: as few as are exact, but never just one. */
   public Amount {
@@ -39,7 +45,7 @@ public record Amount(
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("group", group);
     json.put("column", column);
-    json.put("bigquery", bigQuery == null ? null : bigQuery.toPlainString());
+    json.put(side.toLowerCase(Locale.ROOT), bigQuery == null ? null : bigQuery.toPlainString());
     json.put("postgres", postgres == null ? null : postgres.toPlainString());
     json.put("difference", difference().toPlainString());
     return json;

@@ -42,6 +42,7 @@ public record Balance(
     summary.put("reason", reason);
     summary.put("groups", comparison.groups());
     summary.put("differing", comparison.differing());
+    summary.put("unsettled", comparison.unsettled);
     summary.put("totals", comparison.totals());
     return summary;
   }

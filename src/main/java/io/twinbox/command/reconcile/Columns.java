@@ -37,15 +37,19 @@ record Columns(List<String> groups, List<String> totals) {
   /**
    * @throws IllegalArgumentException if the statements cannot be compared
    */
-  static Columns of(TotalsFiles pair, List<Column> bigQuery, List<Column> postgres) {
-    Set<String> names = validNames(pair.bigQuery(), bigQuery);
+  static Columns of(TotalsFiles pair, List<Column> expected, List<Column> postgres) {
     Set<String> others = validNames(pair.postgres(), postgres);
+    List<Column> compared = new ArrayList<>(expected);
+    if (!pair.isInPostgres() && !others.contains("watermark")) {
+      compared.removeIf(c -> c.name().equals("watermark") && c.type == ValueType.TIMESTAMP);
+    }
+    Set<String> names = validNames(pair.expected(), compared);
     if (!names.equals(others)) {
       throw new IllegalArgumentException(
           "%s returns the columns %s, but %s returns %s. Give them the same names."
-              .formatted(pair.bigQuery(), names, pair.postgres(), others));
+              .formatted(pair.expected(), names, pair.postgres(), others));
     }
-    return of(bigQuery);
+    return of(compared);
   }
 
   static Columns of(List<Column> columns) {
@@ -69,7 +73,7 @@ record Columns(List<String> groups, List<String> totals) {
       if (column.type == ValueType.FLOATING_POINT
           || (column.isTotal() && column.type != ValueType.EXACT_NUMBER)) {
         throw new IllegalArgumentException(
-            "%s: column %s is not an exact number. Cast the amounts to NUMERIC before you add them up."
+            "%s: column %s is not an exact number. Cast and round each amount before you add them up, as in ROUND(CAST(amount AS NUMERIC), 2)."
                 .formatted(file, column.name()));
       }
     }

@@ -31,36 +31,45 @@ public final class Comparison {
   private static final String CURRENCY = "currency";
 
   private final NamedParameterJdbcTemplate jdbc;
-  private final String pair;
+  private final TotalsFiles pair;
   private final Columns columns;
   private final List<Amount> totals = new ArrayList<>();
   private long groups;
   private long differing;
   private boolean hasAmounts;
 
+  /** How many groups differ, but have rows that are still on their way. */
+  long unsettled;
+
+  boolean hasNaN;
+
   /** Nothing has been compared yet. */
-  Comparison(NamedParameterJdbcTemplate jdbc, String pair, Columns columns) {
+  Comparison(NamedParameterJdbcTemplate jdbc, TotalsFiles pair, Columns columns) {
     this.jdbc = jdbc;
     this.pair = pair;
     this.columns = columns;
   }
 
-  /** Reads the result of BigQuery's job, and compares it with the consumer's tables. */
-  void run(BigQueryTotals bigQuery, PostgresTotals postgres, Consumer<String> report) {
-    jdbc.getJdbcOperations().execute("TRUNCATE pg_temp.twinbox_amount");
-    postgres.load(columns);
+  /** Reads the result of BigQuery's job. */
+  void copy(BigQueryTotals bigQuery, Consumer<String> report) {
     jdbc.getJdbcOperations()
         .execute((ConnectionCallback<Long>) connection -> copy(bigQuery, connection, report));
+  }
+
+  /** Compares both sides, once they are in twinbox_amount. */
+  void run(Settlement settled) {
     int currency = columns.groups().indexOf(CURRENCY);
     jdbc.query(
         SqlResources.read("sql/reconcile/compare-amounts.sql"),
-        Map.of("pair", pair, CURRENCY, currency + 1),
+        settled.facts().addValue("pair", pair.name()).addValue(CURRENCY, currency + 1),
         (RowCallbackHandler)
             row -> {
               totals.add(amount(row, currency < 0 ? List.of() : List.of(CURRENCY)));
               groups += row.getInt("total") == 0 ? row.getLong("groups") : 0;
               hasAmounts |= row.getBoolean("has_amounts");
               differing = row.getLong("differing");
+              unsettled = row.getLong("unsettled");
+              hasNaN = row.getBoolean("has_nan");
             });
   }
 
@@ -69,7 +78,7 @@ public final class Comparison {
     PGCopyOutputStream table =
         new PGCopyOutputStream(
             connection.unwrap(PGConnection.class),
-            "COPY pg_temp.twinbox_amount (names, total, bigquery) FROM STDIN (FORMAT csv)");
+            "COPY pg_temp.twinbox_amount (names, watermark, total, bigquery) FROM STDIN (FORMAT csv)");
     try {
       bigQuery.forEachRow(new Progress(report), row -> write(row, bigQuery.columns(), table));
       return table.endCopy();
@@ -81,12 +90,15 @@ public final class Comparison {
   }
 
   /** Writes a line for each total. The group is an array literal in a quoted field. */
-  private static void write(Object[] row, List<Column> columns, OutputStream table) {
+  private void write(Object[] row, List<Column> columns, OutputStream table) {
+    Object watermark = "";
     StringJoiner names = new StringJoiner(",", "\"{", "}\"");
     List<Object> totals = new ArrayList<>();
     for (int i = 0; i < row.length; i++) {
       if (columns.get(i).isTotal()) {
         totals.add(row[i] == null ? "" : row[i]);
+      } else if (!groupColumns().contains(columns.get(i).name())) {
+        watermark = row[i] == null ? "" : row[i];
       } else if (row[i] instanceof String name) {
         names.add("\"\"" + name.replace("\\", "\\\\").replace("\"", "\\\"\"") + "\"\"");
       } else {
@@ -95,8 +107,8 @@ public final class Comparison {
     }
     try {
       for (int i = 0; i < totals.size(); i++) {
-        table.write(
-            (names + "," + i + "," + totals.get(i) + "\n").getBytes(StandardCharsets.UTF_8));
+        String line = names + "," + watermark + "," + i + "," + totals.get(i) + "\n";
+        table.write(line.getBytes(StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -110,6 +122,7 @@ public final class Comparison {
       group.put(groupColumns.get(i), values[i]);
     }
     return new Amount(
+        pair.isInPostgres() ? "Expected" : "BigQuery",
         group,
         columns.totals().get(row.getInt("total")),
         row.getBigDecimal("bigquery"),
@@ -127,7 +140,7 @@ public final class Comparison {
                   try {
                     jdbc.query(
                         SqlResources.read("sql/reconcile/differences.sql"),
-                        Map.of("pair", pair, "limit", limit),
+                        Map.of("pair", pair.name(), "limit", limit),
                         (RowCallbackHandler)
                             row -> difference.accept(amount(row, columns.groups())));
                   } finally {

@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,7 +19,9 @@ public final class DifferencesCsv {
 
   private DifferencesCsv() {}
 
-  public static void write(List<Balance> balances, Writer out) throws IOException {
+  /** Lists no amounts for a result that has an obstacle to booking them. */
+  public static void write(List<Balance> balances, Function<Balance, String> obstacle, Writer out)
+      throws IOException {
     List<String> groups =
         balances.stream().flatMap(b -> b.comparison().groupColumns().stream()).distinct().toList();
     List<String> header = new ArrayList<>(List.of("consumer", "totals", "result"));
@@ -28,6 +31,13 @@ public final class DifferencesCsv {
     out.write('\uFEFF');
     line(header.stream().map(DifferencesCsv::text).toList(), out);
     for (Balance balance : balances) {
+      String why = obstacle.apply(balance);
+      if (why != null) {
+        line(
+            List.of(text(balance.consumer()), text(balance.name()), text("not listed: " + why)),
+            out);
+        continue;
+      }
       balance
           .comparison()
           .forEachDifference(Long.MAX_VALUE, amount -> line(cells(balance, groups, amount), out));

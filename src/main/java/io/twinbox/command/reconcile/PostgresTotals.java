@@ -17,29 +17,42 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /** A pair's statement for the consumer's own tables. */
 final class PostgresTotals {
 
+  /** JDBC reads {@code ??} as jsonb's operator {@code ?}. */
+  private static final Pattern MARK = Pattern.compile("(?<!:):(since|until)\\b|\\?\\??");
+
   private final Path file;
-  private final NamedParameterJdbcTemplate jdbc;
+  private final JdbcOperations jdbc;
   private final String subquery;
-  private final Map<String, Object> span;
+  private final List<Object> values = new ArrayList<>();
   private final List<Column> columns;
 
   PostgresTotals(Path file, NamedParameterJdbcTemplate jdbc, Instant since, Instant until) {
     this.file = file;
-    this.jdbc = jdbc;
-    subquery = "(\n" + new SqlText(TopicFile.read(file)).withoutEnd() + "\n) AS totals";
-    span = Map.of("since", since.atOffset(ZoneOffset.UTC), "until", until.atOffset(ZoneOffset.UTC));
-    columns =
-        explained(
-            () -> jdbc.query("SELECT * FROM " + subquery + " LIMIT 0", span, PostgresTotals::read));
+    this.jdbc = jdbc.getJdbcOperations();
+    SqlText text = new SqlText(TopicFile.read(file));
+    StringBuilder sql = new StringBuilder(text.withoutEnd());
+    int length = sql.length();
+    for (MatchResult mark : MARK.matcher(text.code()).results().toList()) {
+      int shift = sql.length() - length;
+      sql.replace(mark.start() + shift, mark.end() + shift, mark.group(1) == null ? "??" : "?");
+      if (mark.group(1) != null) {
+        values.add((mark.group(1).equals("since") ? since : until).atOffset(ZoneOffset.UTC));
+      }
+    }
+    subquery = "(\n" + sql + "\n) AS totals";
+    String select = "SELECT * FROM " + subquery + " LIMIT 0";
+    columns = explained(() -> this.jdbc.query(select, PostgresTotals::read, values.toArray()));
   }
 
   private static List<Column> read(ResultSet rows) throws SQLException {
@@ -63,8 +76,12 @@ final class PostgresTotals {
     return columns;
   }
 
-  /** Adds the result to twinbox_amount, in a transaction that can write only temporary tables. */
-  void load(Columns order) {
+  boolean hasSpan() {
+    return !values.isEmpty();
+  }
+
+  /** Adds the result to a column of twinbox_amount. */
+  void load(Columns order, String side) {
     String names = order.groups().stream().map(this::groupValue).collect(joining(", "));
     String totals =
         IntStream.range(0, order.totals().size())
@@ -72,17 +89,12 @@ final class PostgresTotals {
             .collect(joining(", "));
     String insert =
         """
-        INSERT INTO pg_temp.twinbox_amount (names, total, postgres)
+        INSERT INTO pg_temp.twinbox_amount (names, total, %s)
         SELECT CAST(ARRAY[%s] AS text[]), amount.*
         FROM %s, LATERAL (VALUES %s) AS amount
         """
-            .formatted(names, subquery, totals);
-    jdbc.getJdbcOperations().execute("BEGIN READ ONLY");
-    try {
-      explained(() -> jdbc.update(insert, span));
-    } finally {
-      jdbc.getJdbcOperations().execute("COMMIT");
-    }
+            .formatted(side, names, subquery, totals);
+    explained(() -> jdbc.update(insert, values.toArray()));
   }
 
   /** As text, so that a number equals its digits, and midnight UTC equals its date. */
@@ -118,7 +130,9 @@ final class PostgresTotals {
               .formatted(
                   file,
                   error,
-                  SqlState.isPermissionDenied(e) ? ". Grant SELECT in business-grants.sql." : ""));
+                  SqlState.isPermissionDenied(e)
+                      ? ". Grant SELECT in business-grants.sql. Read a table with row security through a view of its owner."
+                      : ""));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.twinbox.command.reconcile;
 import io.twinbox.command.reconcile.Columns.Column;
 import io.twinbox.config.QueryText;
 import io.twinbox.produce.LocalLimitException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Instant;
 import java.util.List;
@@ -21,18 +22,22 @@ public final class TotalsCheck {
 
   /** Throws if a setting that the statement for BigQuery uses is missing, or is not a name. */
   public void requireSettings(Environment settings) {
-    new QueryText(pair.bigQuery(), settings);
+    if (!pair.isInPostgres()) {
+      new QueryText(pair.expected(), settings);
+    }
   }
 
   /**
    * @throws IllegalArgumentException if the statement does not fit these tables
    */
   public void parseInPostgres(Connection tables) {
-    postgres =
-        new PostgresTotals(
-                pair.postgres(), TotalsReconciler.jdbc(tables), Instant.EPOCH, Instant.now())
-            .columns();
-    Columns.validNames(pair.postgres(), postgres);
+    postgres = columns(pair.postgres(), tables);
+    Columns.of(pair, pair.isInPostgres() ? columns(pair.expected(), tables) : postgres, postgres);
+  }
+
+  private static List<Column> columns(Path file, Connection tables) {
+    return new PostgresTotals(file, TotalsReconciler.jdbc(tables), Instant.EPOCH, Instant.now())
+        .columns();
   }
 
   /**
@@ -44,7 +49,7 @@ public final class TotalsCheck {
     try {
       List<Column> columns =
           new BigQueryTotals(
-                  pair.bigQuery(), bigQuery, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
+                  pair.expected(), bigQuery, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
               .columns();
       Columns.of(pair, columns, postgres == null ? columns : postgres);
     } catch (IllegalStateException e) {

@@ -10,15 +10,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Two statements in a consumer's folder that must return the same totals. */
-public record TotalsFiles(Path folder, String name) {
+public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
 
   /** Returns a folder's pairs, including those that lack a file. */
   public static List<TotalsFiles> in(Path folder) {
-    return Folders.totals(folder).stream().map(name -> new TotalsFiles(folder, name)).toList();
+    return Folders.totals(folder).stream()
+        .map(
+            name ->
+                new TotalsFiles(
+                    folder, name, Files.exists(folder.resolve(name + ".totals.expected.sql"))))
+        .toList();
   }
 
-  Path bigQuery() {
-    return folder.resolve(name + ".totals.bigquery.sql");
+  /** The statement that says how it should be. */
+  Path expected() {
+    return folder.resolve(name + (isInPostgres ? ".totals.expected.sql" : ".totals.bigquery.sql"));
   }
 
   Path postgres() {
@@ -27,7 +33,7 @@ public record TotalsFiles(Path folder, String name) {
 
   /** Finds the mistakes that can be found without running the statements. */
   public List<Finding> check() {
-    String existing = (Files.exists(bigQuery()) ? bigQuery() : postgres()).toString();
+    String existing = (Files.exists(expected()) ? expected() : postgres()).toString();
     if (!Folders.hasHandler(folder)) {
       return List.of(
           new Finding(
@@ -36,10 +42,15 @@ public record TotalsFiles(Path folder, String name) {
               "totals are compared for a consumer, and this folder has no handle.camel.yaml",
               "Move both files of the pair to the consumer's folder."));
     }
-    if (Files.exists(bigQuery()) && Files.exists(postgres())) {
-      return SingleSelectCheck.in(bigQuery(), TopicFile.read(bigQuery())).stream().toList();
+    if (isInPostgres && Files.exists(new TotalsFiles(folder, name, false).expected())) {
+      return List.of(new Finding(existing, 1, "two pairs have this name", "Rename one of them."));
     }
-    return Stream.of(bigQuery(), postgres())
+    if (Files.exists(expected()) && Files.exists(postgres())) {
+      return isInPostgres()
+          ? List.of()
+          : SingleSelectCheck.in(expected(), TopicFile.read(expected())).stream().toList();
+    }
+    return Stream.of(expected(), postgres())
         .filter(file -> !Files.exists(file))
         .map(
             file ->

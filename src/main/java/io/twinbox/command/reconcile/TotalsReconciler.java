@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.command.reconcile.Balance.Result;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
+import io.twinbox.errors.SqlState;
 import io.twinbox.errors.StartupException;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.produce.QueryJob;
@@ -13,17 +14,19 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Compares what a consumer has booked with BigQuery, and records each result. */
+/** Compares what a consumer has booked with what it should have, and records each result. */
 public final class TotalsReconciler {
 
-  private static final String QUERY_LIMIT_SETTING = "twinbox.produce.max-bytes-billed";
-  private static final String DAILY_LIMIT_SETTING = "twinbox.produce.max-bytes-billed-per-day";
+  private static final String QUERY_LIMIT = "twinbox.produce.max-bytes-billed";
+  private static final String DAILY_LIMIT = "twinbox.produce.max-bytes-billed-per-day";
   private static final int RECORDED_DIFFERENCES = 10;
 
   private final Environment settings;
@@ -31,36 +34,20 @@ public final class TotalsReconciler {
   private final Consumer<String> report;
   private final Settlement settled;
   private final Instant since;
-  private final Instant until;
-  private final boolean isBehind;
+  private Instant until;
   private long bytesBilled;
 
   /**
-   * @param outbox null if the outbox is in the consumer's database, or cannot be reached
    * @param inbox the consumer's database. Differences can be read until it is closed
-   * @param until null for where events have settled
    */
   public TotalsReconciler(
-      Environment settings,
-      Connection outbox,
-      Connection inbox,
-      Instant since,
-      Instant until,
-      Consumer<String> report) {
+      Environment settings, Connection inbox, Settlement settled, Consumer<String> report) {
     this.settings = settings;
     this.jdbc = jdbc(inbox);
+    this.settled = settled;
     this.report = report;
-    this.since = since;
+    this.since = settled.time("from");
     jdbc.getJdbcOperations().execute(SqlResources.read("sql/reconcile/create-amounts.sql"));
-    settled =
-        Settlement.read(outbox == null ? List.of(jdbc) : List.of(jdbc(outbox), jdbc), settings);
-    boolean endsWhereSettled = until == null && settled.until().isAfter(since);
-    isBehind = endsWhereSettled && !settled.isRecent();
-    if (endsWhereSettled) {
-      this.until = settled.until();
-    } else {
-      this.until = until == null ? Instant.now().truncatedTo(ChronoUnit.SECONDS) : until;
-    }
   }
 
   static NamedParameterJdbcTemplate jdbc(Connection connection) {
@@ -69,83 +56,132 @@ public final class TotalsReconciler {
     return new NamedParameterJdbcTemplate(jdbc);
   }
 
-  /** A mistake in the pair, or an error of BigQuery, is a result too. */
-  public Balance compare(TotalsFiles pair, boolean scheduled) throws InterruptedException {
-    Balance balance;
-    bytesBilled = 0;
-    try {
-      balance = judge(pair, run(pair));
-    } catch (StartupException | IllegalArgumentException | IllegalStateException e) {
-      Comparison nothing = new Comparison(jdbc, pair.name(), Columns.of(List.of()));
-      balance = balance(pair, Result.FAILED, e.getMessage(), nothing);
-    }
-    record(balance, scheduled);
-    return balance;
-  }
-
-  private Comparison run(TotalsFiles pair) throws InterruptedException {
-    List<Finding> mistakes = pair.check();
-    if (!mistakes.isEmpty()) {
-      throw new StartupException(mistakes);
-    }
-    PostgresTotals postgres = new PostgresTotals(pair.postgres(), jdbc, since, until);
-    long perQuery = settings.getRequiredProperty(QUERY_LIMIT_SETTING, Long.class);
+  /** Returns how many bytes the next query may be billed for. */
+  public long limit() {
     long leftToday =
-        settings.getRequiredProperty(DAILY_LIMIT_SETTING, Long.class)
+        settings.getRequiredProperty(DAILY_LIMIT, Long.class)
+            - bytesBilled
             - jdbc.queryForObject(
                 SqlResources.read("sql/reconcile/billed-today.sql"),
                 SqlOperations.settings(settings),
                 Long.class);
     // To BigQuery, 0 would mean no limit.
-    long limit = Math.max(1, Math.min(perQuery, leftToday));
-    BigQueryTotals bigQuery = new BigQueryTotals(pair.bigQuery(), settings, since, until, limit);
-    Columns columns = Columns.of(pair, bigQuery.columns(), postgres.columns());
-    QueryJob job = bigQuery.job();
-    job.announceCost(
-        report,
-        leftToday < perQuery ? "What is left of " + DAILY_LIMIT_SETTING : QUERY_LIMIT_SETTING);
-    Long billed = job.run(report);
-    bytesBilled = billed == null ? limit : billed;
-    Comparison comparison = new Comparison(jdbc, pair.name(), columns);
-    comparison.run(bigQuery, postgres, report);
-    return comparison;
+    return Math.min(settings.getRequiredProperty(QUERY_LIMIT, Long.class), Math.max(1, leftToday));
   }
 
-  private Balance judge(TotalsFiles pair, Comparison amounts) {
+  /** Runs a query that has that limit. What it costs is recorded with the next result. */
+  public void run(QueryJob job) throws InterruptedException {
+    long limit = limit();
+    boolean isAll = limit >= settings.getRequiredProperty(QUERY_LIMIT, Long.class);
+    job.announceCost(report, isAll ? QUERY_LIMIT : "What is left of " + DAILY_LIMIT);
+    try {
+      bytesBilled += Objects.requireNonNullElse(job.run(report), limit);
+    } catch (IllegalStateException e) {
+      Long estimate = job.plan().getTotalBytesProcessed();
+      bytesBilled += job.failedForFree() ? 0 : Objects.requireNonNullElse(estimate, limit);
+      throw e;
+    }
+  }
+
+  /**
+   * A mistake in the pair, or an error of BigQuery, is a result too.
+   *
+   * @param end null for where events have settled
+   * @param followError why the events could not be followed, or null
+   */
+  public Balance compare(TotalsFiles pair, Instant end, String followError, boolean scheduled)
+      throws InterruptedException {
+    Instant settledAt = settled.time(pair.isInPostgres() ? "settled_in_postgres" : "settled");
+    boolean endsWhereSettled = end == null && settledAt.isAfter(since);
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    until = endsWhereSettled ? settledAt : Objects.requireNonNullElse(end, now);
+    Balance balance;
+    try {
+      balance = compare(pair, settledAt, endsWhereSettled && settled.is("is_behind"));
+      if (followError != null && balance.result() == Result.BALANCED) {
+        throw new IllegalStateException(
+            "The amounts are equal, but the events could not be followed: " + followError);
+      }
+    } catch (RuntimeException e) {
+      Comparison nothing = new Comparison(jdbc, pair, Columns.of(List.of()));
+      balance = balance(pair, Result.FAILED, describe(e), nothing);
+    }
+    record(balance, scheduled);
+    return balance;
+  }
+
+  /** Throws the failure again if the database is unreachable, which is not a result. */
+  public static String describe(RuntimeException e) {
+    if (SqlState.isTransient(e)) {
+      throw e;
+    }
+    return e instanceof DataAccessException ? SqlOperations.message(e) : e.getMessage();
+  }
+
+  private Balance compare(TotalsFiles pair, Instant settledAt, boolean isBehind)
+      throws InterruptedException {
+    List<Finding> mistakes = pair.check();
+    if (!mistakes.isEmpty()) {
+      throw new StartupException(mistakes);
+    }
+    PostgresTotals booked = new PostgresTotals(pair.postgres(), jdbc, since, until);
+    boolean isSettled = !until.isAfter(settledAt);
+    Comparison amounts;
+    if (pair.isInPostgres()) {
+      PostgresTotals expected = new PostgresTotals(pair.expected(), jdbc, since, until);
+      Columns columns = Columns.of(pair, expected.columns(), booked.columns());
+      amounts = new Comparison(jdbc, pair, columns);
+      load(columns, Map.of("bigquery", expected, "postgres", booked));
+      isSettled &= expected.hasSpan() || settled.is("is_quiet");
+    } else {
+      BigQueryTotals expected =
+          new BigQueryTotals(pair.expected(), settings, since, until, limit());
+      Columns columns = Columns.of(pair, expected.columns(), booked.columns());
+      amounts = new Comparison(jdbc, pair, columns);
+      // Before BigQuery, whose watermarks then show every row that may have been booked.
+      load(columns, Map.of("postgres", booked));
+      run(expected.job());
+      amounts.copy(expected, report);
+    }
+    amounts.run(settled);
+    return judge(pair, amounts, isSettled, isBehind);
+  }
+
+  /** Runs the statements in one snapshot, in which they can write only temporary tables. */
+  private void load(Columns columns, Map<String, PostgresTotals> sides) {
+    jdbc.getJdbcOperations().execute("TRUNCATE pg_temp.twinbox_amount");
+    jdbc.getJdbcOperations().execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    try {
+      sides.forEach((side, statement) -> statement.load(columns, side));
+    } finally {
+      jdbc.getJdbcOperations().execute("COMMIT");
+    }
+  }
+
+  private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
     boolean differs = amounts.differing() > 0;
     // Rows that produce has not read yet would be a difference, so equal sides have none.
-    boolean isFinal = !until.isAfter(settled.until()) || (settled.moving() == 0 && !differs);
-    if (isFinal && differs) {
+    boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
+    if (amounts.hasNaN) {
+      String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";
+      return balance(pair, Result.DIFFERENT, reason, amounts);
+    } else if (isFinal && differs) {
+      long events = settled.count("stuck");
       String stuck =
           "%,d %s dead or failing, which may explain the difference. Run the command failures to see why."
-              .formatted(settled.stuck(), settled.stuck() == 1 ? "event is" : "events are");
-      return balance(pair, Result.DIFFERENT, settled.stuck() > 0 ? stuck : null, amounts);
+              .formatted(events, events == 1 ? "event is" : "events are");
+      return balance(pair, Result.DIFFERENT, events > 0 ? stuck : null, amounts);
+    } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
+      return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
     }
-    if (!isFinal || isBehind) {
-      return balance(pair, Result.NOT_FINAL, whyNotFinal(), amounts);
-    }
+    String leftOut = "Groups with unsettled rows were left out: %,d.".formatted(amounts.unsettled);
     return amounts.hasAmounts()
-        ? balance(pair, Result.BALANCED, null, amounts)
+        ? balance(pair, Result.BALANCED, amounts.unsettled > 0 ? leftOut : null, amounts)
         : balance(
             pair,
             Result.NOTHING_COMPARED,
             "Neither statement returns an amount for this span. Check their filters, or set an earlier --from.",
             amounts);
-  }
-
-  private String whyNotFinal() {
-    String cause =
-        settled.moving() > 0
-            ? "Events on their way: %,d.".formatted(settled.moving())
-            : "produce may not have read the newest rows yet.";
-    if (settled.paused() != null) {
-      cause = settled.paused() + " is paused.";
-    } else if (settled.produceFails()) {
-      cause = "The last run of produce has failed. Run the command produce-runs to see why.";
-    }
-    return settled.until().isAfter(since)
-        ? "%s Only rows from before %s have settled.".formatted(cause, settled.until())
-        : cause + " No part of this span has settled.";
   }
 
   private Balance balance(TotalsFiles pair, Result result, String reason, Comparison comparison) {
@@ -159,7 +195,9 @@ public final class TotalsReconciler {
     row.put("consumer", balance.consumer());
     row.put("scheduled", scheduled);
     row.put("examples", balance.comparison().firstDifferences(RECORDED_DIFFERENCES));
+    row.put("origin", settled.time("origin").toString());
     row.put("bytes_billed", bytesBilled);
+    bytesBilled = 0;
     jdbc.queryForList(
         "SELECT reconcile_record(CAST(:row AS jsonb))",
         Map.of("row", new ObjectMapper().valueToTree(row).toString()));

@@ -232,8 +232,10 @@ class ValidQueriesTest {
   void reconcileReadsARecursiveQuery() throws Exception {
     List<String> keys = new ArrayList<>();
 
-    new SourceEvents(settings, write("SELECT i FROM n"), Instant.EPOCH, Instant.now(), 1)
-        .read(new Progress(line -> {}), warning -> {}, (key, time) -> keys.add(key));
+    SourceEvents events =
+        new SourceEvents(settings, write("SELECT i FROM n"), Instant.EPOCH, Instant.now(), 1);
+    events.job().run(warning -> {});
+    events.read(new Progress(line -> {}), (key, time) -> keys.add(key));
 
     assertThat(keys).containsExactly("k", "k");
   }

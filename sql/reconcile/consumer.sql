@@ -1,0 +1,11 @@
+-- Says whether a consumer has been reading for the last 15 minutes, and how it began. It has only been seen once its row exists.
+SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at END AS stopped_at,
+       p.paused_at IS NULL AND seen_at >= now() - interval '1 minute'
+         AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer), 'epoch') < now() - interval '15 minutes'
+         AS is_reading,
+       began_at,
+       ARRAY((SELECT idempotency_key FROM transactional_inbox WHERE consumer = :consumer ORDER BY created_at LIMIT 1000)
+             UNION ALL
+             (SELECT key FROM inbox_message WHERE consumer = :consumer ORDER BY id LIMIT 1000)) AS first_keys
+FROM (SELECT max(paused_at) FROM twinbox_pause WHERE part = 'consume' AND name = :consumer) AS p (paused_at)
+LEFT JOIN transactional_inbox_consumer ON consumer = :consumer

@@ -1,0 +1,79 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A pair whose sides are both in PostgreSQL. Two payouts were booked, and one was paid. */
+class PostgresPairTest extends CommandTestBase {
+
+  @BeforeEach
+  void bookTwoPayoutsWithOneKey() throws IOException {
+    settings.put("twinbox.consumer", "payer");
+    // Nothing listens there, and nothing may ask.
+    settings.put("bigquery.emulator.host", "127.0.0.1:1");
+    topicFile("handle.camel.yaml", "");
+    topicFile("topic.properties", "topic.name=orders\ntwinbox.consumer=payer\n");
+    pair("WHERE at >= :since AND at < :until");
+    jdbc.execute(
+        """
+        CREATE TABLE booked (seller text, amount numeric, at timestamptz DEFAULT now());
+        CREATE TABLE paid (LIKE booked INCLUDING DEFAULTS);
+        INSERT INTO booked VALUES ('ann', 1929.63), ('ann', 314.99);
+        INSERT INTO paid VALUES ('ann', 1929.63)
+        """);
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('payer', ?)", put("ann").toString());
+    jdbc.execute(
+        """
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT id, topic_name, source, payload_hash, 'm' FROM pubsub_outbox
+        """);
+  }
+
+  private void pair(String filter) throws IOException {
+    String totals = "SELECT seller, sum(amount) AS total FROM %s %s GROUP BY seller";
+    topicFile("payouts.totals.expected.sql", totals.formatted("booked", filter));
+    topicFile("payouts.totals.postgres.sql", totals.formatted("paid", filter));
+  }
+
+  private int reconcile() {
+    return run("reconcile", topicDir.toString());
+  }
+
+  @Test
+  void aPayoutThatWasBookedButNotPaidIsADifference() throws IOException {
+    assertThat(reconcile()).as("%s %s", out, err).isOne();
+
+    assertThat(out.toString())
+        .containsSubsequence("Different: payouts", "Expected", "2,244.62", "1,929.63");
+    assertThat(rows("reconcile-results", "differences"))
+        .containsExactly("ann total 2244.62 expected, 1929.63 in PostgreSQL");
+
+    jdbc.execute("INSERT INTO paid VALUES ('ann', 314.99)");
+    assertThat(reconcile()).isZero();
+    assertThat(rows("reconcile-status", "state")).containsExactly("balanced");
+  }
+
+  @Test
+  void anEventOnItsWayToAnyConsumerIsNoDifference() throws IOException {
+    jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'upstream', 'sales')");
+    jdbc.execute("SELECT outbox_put('sales', 'on its way')");
+    assertThat(reconcile()).as("%s", out).isEqualTo(4);
+
+    pair("");
+    assertThat(reconcile()).isEqualTo(4);
+    assertThat(out.toString()).contains("Not final: payouts");
+  }
+
+  @Test
+  void aPairHasOnlyOneStatementThatSaysHowItShouldBe() throws IOException {
+    topicFile("payouts.totals.bigquery.sql", "SELECT 1 AS total");
+
+    assertThat(reconcile()).isOne();
+
+    assertThat(out.toString()).contains("Failed: payouts", "two pairs have this name");
+  }
+}

@@ -1,0 +1,137 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Where a span begins. A row of three days ago has been booked. */
+@Tag("slow")
+class ReconcileSpanTest extends TotalsTestBase {
+
+  @BeforeEach
+  void bookARow() {
+    settings.put("twinbox.consumer", "ledger");
+    row("recent", "EUR", "10", "10", daysAgo(3));
+    published("recent", daysAgo(3), true);
+  }
+
+  private void readFrom(String source, String time) throws IOException {
+    topicFile("query.sql", QUERY);
+    topicFile(
+        "topic.properties",
+        PROPERTIES + "twinbox.source=%s\ntwinbox.produce.from=%s".formatted(source, time));
+    jdbc.update(
+        "INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('orders', ?, now())",
+        source);
+  }
+
+  @Test
+  void rowsThatWereSentUnderAnEarlierNameAreNotMissing() throws IOException {
+    readFrom("usage", daysAgo(100));
+    readFrom("renamed", daysAgo(2));
+
+    assertThat(reconcile()).as("%s", out).isZero();
+
+    assertThat(out.toString())
+        .contains("1  before the start", "Balanced")
+        .doesNotContain("backfill --");
+  }
+
+  @Test
+  void theRowsOfAnOldSystemAreComparedOnlyOnRequestAndNeverBackfilled() throws IOException {
+    readFrom("usage", daysAgo(5));
+    row("old", "EUR", "90", null, now.minusSeconds(5 * 86_400 + 1).toString());
+
+    assertThat(csv("--from=" + daysAgo(9)))
+        .singleElement()
+        .asString()
+        .endsWith("Set --from=" + daysAgo(5) + "\"");
+    assertThat(out.toString()).contains("Different").doesNotContain("backfill --");
+    assertThat(reconcile()).isZero();
+    assertThat(rows("reconcile-status", "state")).containsExactly("balanced");
+
+    row("missed", "EUR", "1", null, daysAgo(5));
+    assertThat(reconcile()).isOne();
+    assertThat(out.toString()).contains("backfill --from=" + daysAgo(5).replace("Z", ".000000Z"));
+  }
+
+  @Test
+  void theAmountOfARowThatABackfillWouldSendIsNotListed() throws IOException {
+    readFrom("usage", daysAgo(5));
+    row("missed", "EUR", "1", null, daysAgo(4));
+    Path consumer = Files.createDirectory(topicDir.resolve("ledger"));
+    for (String file :
+        new String[] {
+          "handle.camel.yaml", "revenue.totals.bigquery.sql", "revenue.totals.postgres.sql"
+        }) {
+      Files.move(topicDir.resolve(file), consumer.resolve(file));
+    }
+    Files.writeString(consumer.resolve("topic.properties"), PROPERTIES);
+    Path csv = topicDir.resolve("differences.csv");
+
+    run("reconcile", consumer.toString(), "--csv=" + csv);
+    assertThat(csv).content().contains("not listed: Events of this span may still take effect");
+
+    Files.delete(topicDir.resolve("query.sql"));
+    run("reconcile", consumer.toString(), "--csv=" + csv);
+    assertThat(csv).content().contains("not listed: Rows may not have been sent yet");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aConsumerIsComparedFromWhereItBegan(boolean beganBeforeTheUpgrade) {
+    runConsumerSince(beganBeforeTheUpgrade ? null : daysAgo(4));
+    row("earlier", "EUR", "90", null, daysAgo(6));
+    published("earlier", daysAgo(6), false);
+
+    assertThat(reconcile("--scheduled")).as("%s", out).isZero();
+    assertThat(out.toString()).contains("from " + daysAgo(beganBeforeTheUpgrade ? 3 : 4));
+
+    assertThat(result("--from=" + daysAgo(9))).isEqualTo("different");
+    assertThat(out.toString()).contains("before the consumer began").doesNotContain("republish");
+  }
+
+  @Test
+  void aConsumerThatHasGotThePastIsComparedWithIt() {
+    runConsumerSince(daysAgo(4));
+    row("history", "EUR", "100", "10", daysAgo(20));
+    published("history", daysAgo(20), true);
+
+    assertThat(result()).isEqualTo("different");
+  }
+
+  @Test
+  void anOldDifferenceIsComparedEveryNightUntilItIsCorrectedOrAccepted() throws IOException {
+    row("old", "EUR", "100", "10", daysAgo(100));
+    assertThat(result("--scheduled")).isEqualTo("balanced");
+    assertThat(result("--from=" + daysAgo(101))).isEqualTo("different");
+
+    assertThat(result("--scheduled")).isEqualTo("different");
+    jdbc.execute("UPDATE booking SET amount = 100 WHERE customer = 'old'");
+    assertThat(result("--scheduled")).isEqualTo("balanced");
+    assertThat(rows("reconcile-status", "state")).containsExactly("balanced");
+
+    jdbc.execute("UPDATE booking SET amount = 10");
+    assertThat(result("--from=" + daysAgo(101))).isEqualTo("different");
+    repair("reconcile-accept --name=revenue");
+    assertThat(rows("reconcile-status", "state")).containsExactly("accepted");
+    assertThat(result("--scheduled")).isEqualTo("balanced");
+  }
+
+  @Test
+  void aNightlyRunBeginsNoLaterThanWhereTheLastBalancedOneEnded() throws IOException {
+    topicFile("topic.properties", PROPERTIES + "twinbox.reconcile.period=day");
+    assertThat(result("--scheduled", "--until=" + now.minusSeconds(3 * 86_400 - 1)))
+        .isEqualTo("balanced");
+    row("that evening", "EUR", "1", "1.01", now.minusSeconds(3 * 86_400 - 2).toString());
+
+    assertThat(result("--scheduled")).isEqualTo("different");
+  }
+}
