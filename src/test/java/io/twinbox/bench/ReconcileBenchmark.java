@@ -9,24 +9,34 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.QueryJob;
 import io.twinbox.produce.QueryRunner;
+import io.twinbox.produce.SourceEvents;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.springframework.core.env.Environment;
 
 /**
  * Measures reconcile in a process with a heap of 256 MiB. Arguments: "totals" and a number of
- * groups, or "events" and one or more numbers of events.
+ * groups, or "events" and one or more numbers of events. More than 1,000,000 events get one round
+ * instead of three.
  */
 public final class ReconcileBenchmark extends TwinboxTest {
 
@@ -34,6 +44,11 @@ public final class ReconcileBenchmark extends TwinboxTest {
       "SELECT customer, month, currency, amount AS total FROM billing.totals";
   private static final String IN_POSTGRES =
       "SELECT customer, month, currency, sum(amount) AS total FROM booking GROUP BY 1, 2, 3";
+
+  private static final String EVENTS =
+      "SELECT CAST(id AS STRING) AS event_key, '' AS payload, @since AS watermark FROM billing.usage WHERE @since < @until";
+  private static final String KEYS =
+      "SELECT CAST(id AS text) FROM pubsub_outbox_done UNION ALL SELECT idempotency_key FROM transactional_inbox";
 
   private final LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT);
 
@@ -84,7 +99,7 @@ public final class ReconcileBenchmark extends TwinboxTest {
     topicFile("revenue.totals.bigquery.sql", IN_BIGQUERY);
     topicFile("revenue.totals.postgres.sql", IN_POSTGRES);
     for (int round = 0; round < 3; round++) {
-      double reading = seconds(JustRead.class, "%,d rows".formatted(2 * groups));
+      double reading = seconds(JustRead.class, "%,d rows".formatted(2 * groups), IN_POSTGRES);
       double comparing = reconcile("Balanced: revenue, %,d groups".formatted(groups));
       System.out.printf(
           "%,d groups: read in %.1f s, compared in %.1f s, %.2f times as long%n",
@@ -92,24 +107,48 @@ public final class ReconcileBenchmark extends TwinboxTest {
     }
   }
 
-  /** The events' payloads are past their retention. */
+  /** The events are from the last 60 days, and their payloads have been deleted. */
   private void followEvents(int events) throws IOException {
     bigQuery.createTable("billing", "usage", "[{\"name\": \"id\", \"type\": \"INT64\"}]");
     append("usage", events, n -> "{\"id\": " + n + "}");
-    topicFile(
-        "query.sql",
-        "SELECT CAST(id AS STRING) AS event_key, '' AS payload, @since AS watermark FROM billing.usage WHERE @since < @until");
+    topicFile("query.sql", EVENTS);
     jdbc.execute(
         """
-        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
-        SELECT id, 'orders', 'usage', uuid_send(id), 'm'
-        FROM generate_series(1, %d) AS n, outbox_event_id('orders', 'usage', CAST(n AS text)) AS id
-        ORDER BY id;
-        INSERT INTO transactional_inbox (consumer, idempotency_key) SELECT 'ledger', id FROM pubsub_outbox_done
+        ALTER TABLE pubsub_outbox_done DROP CONSTRAINT pubsub_outbox_done_pkey;
+        ALTER TABLE transactional_inbox DROP CONSTRAINT transactional_inbox_pkey;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id, done_at)
+        SELECT id, 'orders', 'usage', uuid_send(id), 'm', now() - interval '60 days' / %1$d * (%1$d - n)
+        FROM generate_series(1, %1$d) AS n, outbox_event_id('orders', 'usage', CAST(n AS text)) AS id;
+        INSERT INTO transactional_inbox SELECT 'ledger', id, done_at FROM pubsub_outbox_done;
+        ALTER TABLE pubsub_outbox_done ADD PRIMARY KEY (id);
+        ALTER TABLE transactional_inbox ADD PRIMARY KEY (consumer, idempotency_key)
         """
             .formatted(events));
     jdbc.execute("VACUUM ANALYZE");
-    System.out.printf("%,d events: %.1f s%n", events, reconcile("%,d  applied".formatted(events)));
+    jdbc.execute(
+        "ALTER DATABASE %s SET temp_file_limit = '100MB'"
+            .formatted(jdbc.queryForObject("SELECT current_database()", String.class)));
+    for (int round = 0; round < (events > 1_000_000 ? 1 : 3); round++) {
+      double reading = seconds(JustRead.class, "%,d rows".formatted(3 * events), KEYS);
+      AtomicLong peak = new AtomicLong();
+      ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+      Future<?> sampling =
+          sampler.scheduleWithFixedDelay(
+              () -> peak.accumulateAndGet(temporaryBytes(), Math::max),
+              0,
+              250,
+              TimeUnit.MILLISECONDS);
+      double following = reconcile("%,d  applied".formatted(events));
+      assertThat(sampling).isNotDone();
+      sampler.shutdown();
+      System.out.printf(
+          "%,d events: read in %.1f s, followed in %.1f s, %.2f times as long, at most %,d bytes of temporary files%n",
+          events, reading, following, following / reading, peak.get());
+    }
+  }
+
+  private long temporaryBytes() {
+    return jdbc.queryForObject("SELECT coalesce(sum(size), 0) FROM pg_ls_tmpdir()", Long.class);
   }
 
   private void append(String table, int rows, IntFunction<String> row) {
@@ -142,15 +181,24 @@ public final class ReconcileBenchmark extends TwinboxTest {
     }
   }
 
-  /** Reads both results as fast as Twinbox can, and does nothing with them. */
+  /**
+   * Reads BigQuery's rows and those of a statement as fast as Twinbox can, and does nothing with
+   * them.
+   */
   static final class JustRead {
 
     private JustRead() {}
 
     public static void main(String[] arguments) throws Exception {
+      Environment settings =
+          TopicSettings.read(Path.of(System.getenv("TWINBOX_TOPIC_DIR")), Map.of());
+      Path query = TopicSettings.folder(settings).resolve("query.sql");
       QueryJob job =
-          new QueryRunner(TopicSettings.read(Path.of("."), Map.of()), "")
-              .dryRun("totals", QueryJobConfiguration.newBuilder(IN_BIGQUERY));
+          Files.exists(query)
+              ? new SourceEvents(settings, query, Instant.EPOCH, Instant.now(), Long.MAX_VALUE)
+                  .job()
+              : new QueryRunner(settings, "")
+                  .dryRun("totals", QueryJobConfiguration.newBuilder(IN_BIGQUERY));
       job.run(System.out::println);
       Progress rows = new Progress(System.out::println);
       job.forEachRow(rows, row -> {});
@@ -163,9 +211,9 @@ public final class ReconcileBenchmark extends TwinboxTest {
           Statement statement = connection.createStatement()) {
         connection.setAutoCommit(false);
         statement.setFetchSize(10_000);
-        ResultSet result = statement.executeQuery(IN_POSTGRES);
+        ResultSet result = statement.executeQuery(arguments[0]);
         while (result.next()) {
-          count += result.getBigDecimal("total") == null ? 0 : 1;
+          count += result.getObject(result.getMetaData().getColumnCount()) == null ? 0 : 1;
         }
       }
       System.out.printf("%,d rows%n", count);
