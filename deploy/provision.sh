@@ -5,7 +5,7 @@
 #
 # Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), DRY_RUN=1 to only print the
 # commands, and ORDERED=1 to deliver messages with an ordering key in order, which can only be chosen for a new subscription.
-# RECONCILE=1 adds the account of the nightly reconcile, which reads DATASET.
+# RECONCILE=1 adds the account of the nightly reconcile, which reads DATASET if that is set.
 set -euo pipefail
 
 : "${PROJECT:?}" "${TOPIC:?}" "${INSTANCE:?}"
@@ -26,11 +26,6 @@ exec </dev/null
 # A database user is named after its account and the project (invoices-dispatch@my-project.iam), and PostgreSQL allows 63 characters.
 ((${#TOPIC} + ${#PROJECT} <= 49)) || {
   echo "TOPIC and PROJECT must have at most 49 characters together, because they name the database users: $TOPIC, $PROJECT" >&2
-  exit 1
-}
-
-[[ -z ${RECONCILE:-} || -n ${DATASET:-} ]] || {
-  echo "RECONCILE needs the DATASET that the totals read" >&2
   exit 1
 }
 
@@ -119,7 +114,7 @@ if [[ -n $SUBSCRIPTION ]]; then
 fi
 
 # maintain needs BigQuery for reconcile.
-for process in ${DATASET:+produce maintain} ${RECONCILE:+recon}; do
+for process in ${DATASET:+produce maintain ${RECONCILE:+recon}}; do
   retry run gcloud projects add-iam-policy-binding "$PROJECT" --role=roles/bigquery.jobUser --member="serviceAccount:$(account "$process")" \
     --condition=None --format=none
   retry run bq query --project_id="$PROJECT" --use_legacy_sql=false \

@@ -2,7 +2,7 @@
 
 locals {
   identity_pool = "${var.project}.svc.id.goog"
-  reconciled    = { for name, consumer in var.consumers : name => consumer if length(consumer.reconcile_datasets) > 0 }
+  reconciled    = { for name, consumer in var.consumers : name => consumer if consumer.reconcile || length(consumer.reconcile_datasets) > 0 }
 
   # The process of each account. A folder that is both a topic and its consumer has one maintain.
   processes = merge(

@@ -57,8 +57,10 @@ variable "consumers" {
     # Pub/Sub cannot change these two later.
     ordered = optional(bool, true)
     filter  = optional(string)
-    # What its *.totals.bigquery.sql read, each as DATASET or PROJECT.DATASET. Without any, it has no nightly reconcile.
+    # What its *.totals.bigquery.sql read, each as DATASET or PROJECT.DATASET. With any, it has a nightly reconcile.
     reconcile_datasets = optional(set(string), [])
+    # Gives it a nightly reconcile without datasets, for pairs of totals that are all in PostgreSQL.
+    reconcile = optional(bool, false)
   }))
   default = {}
 

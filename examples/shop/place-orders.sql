@@ -20,6 +20,9 @@ SELECT order_id, declined, cancelled,
 FROM sold
 GROUP BY order_id, declined, cancelled, complained;
 
+WITH placed AS (
+  INSERT INTO placed_order (order_id, total) SELECT order_id, total FROM sale
+)
 SELECT count(outbox_put('orders',
                         jsonb_build_object('order_id', order_id, 'customer_id', 'cus_' || order_id, 'lines', lines, 'total', total,
                                            'payment_method', CASE WHEN declined THEN 'pm_card_chargeDeclined' ELSE 'pm_card_visa' END),

@@ -89,6 +89,23 @@ run "the_nightly_reconcile_reads_its_datasets_and_those_of_a_query_in_its_folder
   }
 }
 
+run "a_nightly_reconcile_within_postgresql_gets_no_access_to_bigquery" {
+  command = plan
+
+  variables {
+    consumers = { invoices-ledger = { topic = "invoices", reconcile = true } }
+  }
+
+  assert {
+    condition     = strcontains(output.grants, "GRANT twinbox_reconcile TO \"invoices-ledger-recon@my-project.iam\";")
+    error_message = "Other grants."
+  }
+  assert {
+    condition     = !contains(keys(google_project_iam_member.bigquery), "invoices-ledger-recon")
+    error_message = "It may run queries."
+  }
+}
+
 run "keda_reads_cloud_monitoring" {
   command = plan
 

@@ -1,4 +1,4 @@
-# Compares a consumer's amounts with BigQuery's every night (docs/deploy.md). The folder must also run maintain.
+# Compares a consumer's pairs of totals every night (docs/deploy.md). The folder must also run maintain.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -16,3 +16,5 @@ configMapGenerator:
       - find-payment.sql
       - store-payment.sql
       - store-refund.sql
+      - charges.totals.expected.sql
+      - charges.totals.postgres.sql

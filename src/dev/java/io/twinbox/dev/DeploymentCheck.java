@@ -73,7 +73,7 @@ final class DeploymentCheck {
           finding(
               folder.resolve(OVERLAY),
               "The nightly reconcile has no amounts to compare",
-              "Add NAME.totals.bigquery.sql and NAME.totals.postgres.sql to this folder, or remove components/reconcile."));
+              "Add a pair of totals to this folder (docs/reconcile.md), or remove components/reconcile."));
     }
     Path grants = folder.resolve("business-grants.sql");
     if (Files.exists(grants) && !TopicFile.read(grants).contains("twinbox_reconcile")) {
@@ -115,7 +115,9 @@ final class DeploymentCheck {
     String terraform = withoutHashComments(file);
     String entry = "(?<![\\w-])\"?" + Pattern.quote(name) + "\"? *= *\\{";
     String subscription = TopicSettings.read(folder, Map.of()).getProperty("subscription.name");
-    boolean hasAccount = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
+    boolean hasDatasets = has(terraform, entry + "[^}]*reconcile_datasets" + NOT_EMPTY);
+    boolean hasAccount = hasDatasets || has(terraform, entry + "[^}]*reconcile *= *true");
+    boolean readsBigQuery = !TotalsFiles.in(folder).stream().allMatch(TotalsFiles::isInPostgres);
     String missing = null;
     if (!has(terraform, entry)) {
       missing = "a topic or consumer with the key " + name;
@@ -125,14 +127,16 @@ final class DeploymentCheck {
         && !name.equals(subscription)
         && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
       missing = "subscription = \"%s\" for %s".formatted(subscription, name);
-    } else if (reconciles() && !hasAccount) {
+    } else if (reconciles() && !readsBigQuery && !hasAccount) {
+      missing = "reconcile = true for " + name;
+    } else if (reconciles() && readsBigQuery && !hasDatasets) {
       missing = "reconcile_datasets for %s, the datasets that its totals read".formatted(name);
     }
     if (hasAccount && !reconciles()) {
       warnings.accept(
           finding(
               folder.resolve(OVERLAY),
-              "No job here runs reconcile, although main.tf has reconcile_datasets for " + name,
+              "No job here runs reconcile, although main.tf has an account for that of " + name,
               "Add components/reconcile to components, unless it runs elsewhere."));
     }
     if (missing != null && Files.exists(file)) {

@@ -136,6 +136,7 @@ class DeployedShopTest {
     admin.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     admin.execute(plan.output("grants"));
     admin.execute("GRANT twinbox_emit TO CURRENT_USER");
+    admin.execute(Files.readString(topics.resolve("orders/business-tables.sql")));
     for (String consumer : consumers) {
       Path dir = topics.resolve(consumer);
       String user = "\"" + consumer.replace('/', '-') + "-consume@my-project.iam\"";

@@ -98,8 +98,8 @@ class ProvisionTest {
             "cloudsql.instanceUser",
             "bigquery.jobUser",
             "bigquery.dataViewer");
-    assertThat(provision(0, Map.of("RECONCILE", "1", "DATASET", ""))).isEqualTo(1);
-    assertThat(output()).startsWith("RECONCILE needs the DATASET");
+    assertThat(provision(0, Map.of("RECONCILE", "1", "DATASET", ""))).isZero();
+    assertThat(output()).contains("-recon").doesNotContain("bigquery");
   }
 
   @Test

@@ -29,11 +29,14 @@ class ReconcileOptInTest {
 
   @Test
   void aJobIsReportedUntilItHasTotalsRightsAndAnAccount() throws IOException {
+    Files.delete(billing.resolve("charges.totals.expected.sql"));
+    Files.delete(billing.resolve("charges.totals.postgres.sql"));
+    Files.writeString(billing.resolve("business-grants.sql"), "");
     ShopCopy.addReconcileJob(deploy);
     assertThat(check())
         .containsExactly(
             "The nightly reconcile may not read the consumer's tables",
-            "It seems to lack reconcile_datasets for orders-billing, the datasets that its totals read",
+            "It seems to lack reconcile = true for orders-billing",
             "The nightly reconcile has no amounts to compare");
 
     ShopCopy.addReconcileAccount(deploy);
@@ -45,6 +48,17 @@ class ReconcileOptInTest {
         StandardOpenOption.APPEND);
     assertThat(check()).isEmpty();
     assertThat(MisnamedFiles.in(billing)).as("Totals are no misnamed query.sql").isEmpty();
+  }
+
+  @Test
+  void onlyAPairThatReadsBigQueryNeedsDatasets() throws IOException {
+    ShopCopy.addReconcileJob(deploy);
+    ShopCopy.edit(
+        deploy.resolve("main.tf"), "orders-billing   = {", "orders-billing = { reconcile = true,");
+    assertThat(check()).isEmpty();
+
+    Files.createFile(billing.resolve("paid.totals.bigquery.sql"));
+    assertThat(check()).singleElement().asString().contains("lack reconcile_datasets");
   }
 
   @Test

@@ -48,6 +48,12 @@ enum BillingMistake {
       "The handler is one cent off above 1,000 EUR, which no test bills",
       amount(
           "CAST(:#amount AS numeric) + CASE WHEN CAST(:#amount AS numeric) > 1000 THEN 0.01 ELSE 0 END")),
+  INVOICE_CENT(
+      "Invoices above 1,000 EUR are stored a cent too high, but their entries are right",
+      new Edit(
+          "ledger/store-invoice.sql",
+          ":#amount",
+          "CAST(:#amount AS numeric) + CASE WHEN CAST(:#amount AS numeric) > 1000 THEN 0.01 ELSE 0 END")),
   FORGOTTEN_FILTER(
       "The query leaves out a customer whom no test has",
       query("WHERE amount != 0", "WHERE amount != 0 AND customer_id != 'C-3'"));

@@ -3,6 +3,8 @@ package io.twinbox.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.twinbox.TwinboxApplication;
+import io.twinbox.command.Commands;
 import io.twinbox.local.provider.LocalStripe;
 import io.twinbox.testing.Patience;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Runs examples/shop as the command run does. */
 class ShopTest {
@@ -63,9 +66,20 @@ class ShopTest {
                   assertThat(LocalStripe.form(request))
                       .containsEntry("metadata[idempotency_key]", request.key())
                       .containsKey("metadata[order_id]"));
+      assertThat(reconcile(run)).contains("Balanced: charges, 200 groups");
 
       assertThatOnlyWhatHasSucceededCounts(run);
     }
+  }
+
+  private static String reconcile(ProjectRun run) {
+    StringWriter out = new StringWriter();
+    MockEnvironment environment = new MockEnvironment();
+    run.backends().settings().forEach(environment::setProperty);
+    Commands.line(environment, TwinboxApplication::run, null)
+        .setOut(new PrintWriter(out, true))
+        .execute("reconcile", SHOP.toString());
+    return out.toString();
   }
 
   private static void assertThatOnlyWhatHasSucceededCounts(ProjectRun run) throws IOException {
