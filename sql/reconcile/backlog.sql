@@ -25,7 +25,7 @@ verdict AS (
               ELSE greatest(now() - interval '7 days', :consumer_start) END AS lost_before
   FROM counted
 )
-SELECT lost_before, coalesce(sum(count) FILTER (WHERE done_at >= lost_before), 0) AS waiting, 0 AS moving, 0 AS stuck, NULL AS cause,
+SELECT lost_before, coalesce(sum(count) FILTER (WHERE done_at >= lost_before), 0) AS waiting, 0 AS moving, 0 AS stuck, NULL AS cause, NULL AS republish_from,
        -- Without the events, assume that what was in Pub/Sub when the consumer stopped is still there.
        CASE WHEN (TABLE sight) THEN min(created_at) FILTER (WHERE done_at >= lost_before)
             ELSE least(CAST(:paused_at AS timestamptz), :stopped_at) - interval '15 minutes' END AS waiting_since,

@@ -5,7 +5,9 @@ UNION ALL
 SELECT *, NULL, NULL
 FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub_outbox_done WHERE topic_name = :topic AND done_at >= :from AND done_at < :until
       UNION ALL
-      SELECT twinbox_uuid(idempotency_key), 4 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND created_at < :until
+      SELECT CAST(idempotency_key AS uuid), 4 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND created_at < :until
+        -- twinbox_uuid would take several times as long.
+        AND idempotency_key LIKE '________-____-____-____-____________' AND idempotency_key !~ '[^0-9a-f-]' AND length(replace(idempotency_key, '-', '')) = 32
       UNION ALL
       SELECT id, 8 FROM pubsub_outbox WHERE topic_name = :topic AND created_at >= :from AND created_at < :until
       UNION ALL

@@ -67,16 +67,16 @@ LEFT JOIN (SELECT DISTINCT event_key
            WHERE topic_name = :topic AND source = :source) AS r ON r.event_key = e.event_key
 LEFT JOIN produce_changed AS c ON c.id = e.id AND c.accepted_hash IS DISTINCT FROM c.payload_hash
 LEFT JOIN produce_watermark AS w ON w.topic_name = :topic AND w.source = :source AND w.backfill = ''
-CROSS JOIN greatest(w.beginning, CAST(:produce_from AS timestamptz)) AS start (beginning)
+CROSS JOIN LATERAL (SELECT greatest(w.beginning, CAST(:produce_from AS timestamptz))) AS start (beginning)
 LEFT JOIN LATERAL (SELECT consumer FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = CAST(e.id AS text) OFFSET 0) AS i ON true
 LEFT JOIN transactional_inbox_failure AS f ON f.consumer = :consumer AND f.idempotency_key = CAST(e.id AS text)
 LEFT JOIN inbox_message AS l ON l.consumer = :consumer AND l.key = CAST(e.id AS text)
 LEFT JOIN dead_letter ON dead_letter.ordering_key = l.ordering_key
 LEFT JOIN dead_event ON dead_event.ordering_key = q.ordering_key
+CROSS JOIN LATERAL (SELECT coalesce(o.created_at, d.done_at, l.last_failed_at)) AS first_seen (at)
 WHERE NOT is_done
   AND (e.copies > 0 OR c.last_seen_at >= :from AND c.last_seen_at < :until
-       OR coalesce(o.topic_name, d.topic_name, :topic) = :topic
-          AND coalesce(o.created_at, d.done_at, l.last_failed_at, CASE WHEN i.consumer IS NOT NULL THEN CAST(:from AS timestamptz) END) <@ tstzrange(:from, :until))
+       OR coalesce(o.topic_name, d.topic_name, :topic) = :topic AND coalesce(at >= :from AND at < :until, i.consumer IS NOT NULL))
 UNION ALL
 SELECT count(*), NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, CASE WHEN coalesce(:consumer, '') = '' THEN 'published' ELSE 'applied' END, NULL
 FROM event

@@ -5,19 +5,21 @@ WITH event AS NOT MATERIALIZED (
   FROM followed
 ),
 counted AS (
-  SELECT state, sum(events) AS events, min(beginning) AS beginning,
+  SELECT state, sum(events) AS events, min(beginning) AS beginning, state = 'lost' AND min(done_at) < :republish_from AS is_unsafe,
          min(watermark) AS first_watermark, max(watermark) AS last_watermark, min(done_at) AS first_done, max(done_at) AS last_done
   FROM event
   GROUP BY state
 )
-SELECT s.n, s.state, c.events, s.next_step, s.kind = 'pending' AS pending,
+SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
+       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its key, so a republish could make them take effect twice. See docs/runbook.md.'
+            ELSE s.next_step END AS next_step,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]
             ELSE ARRAY(SELECT name FROM event WHERE state = s.state ORDER BY name LIMIT :limit) END AS names,
        CASE WHEN s.kind <> 'fault' THEN 0 WHEN holders <> '{}' THEN cardinality(holders) ELSE c.events END AS named,
        -- The earliest row whose event may still take effect
        CASE WHEN s.kind = 'pending' THEN first_watermark
             WHEN s.state IN ('missing', 'rejected', 'lost') THEN coalesce(first_watermark, 'epoch') END AS open_since,
-       CAST(:program AS text) || ' ' || CASE s.state
+       CASE WHEN is_unsafe IS NOT TRUE THEN CAST(:program AS text) END || ' ' || CASE s.state
          -- Whole days, because the query may filter by a DATE. But nothing from before the start.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))

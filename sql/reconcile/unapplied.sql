@@ -2,5 +2,11 @@
 SELECT :moving + count(*) FILTER (WHERE NOT stuck) AS moving,
        :stuck + count(*) FILTER (WHERE stuck) AS stuck,
        least(now(), min(created_at) FILTER (WHERE NOT stuck), :waiting_since) AS waiting_since,
-       coalesce(:cause, (SELECT min(part || ' of ' || name || ' is paused.') FROM twinbox_pause WHERE name = CASE part WHEN 'consume' THEN :consumer ELSE :topic END)) AS cause
+       coalesce(:cause, (SELECT min(part || ' of ' || name || ' is paused.') FROM twinbox_pause WHERE name = CASE part WHEN 'consume' THEN :consumer ELSE :topic END)) AS cause,
+       -- A republished event reaches every consumer, also one that began after it, or would not recognise it.
+       greatest(:republish_from, (
+         SELECT max(CASE WHEN (SELECT count(*) > 1 OR min(value) LIKE '%message-id%' FROM twinbox_name WHERE setting = 'twinbox.consume.key' AND used_by = consumer) THEN now()
+                         WHEN consumer <> :consumer THEN began_at END)
+         FROM transactional_inbox_consumer
+         WHERE consumer IN (SELECT used_by FROM twinbox_name WHERE setting = 'topic.name' AND value = :topic))) AS republish_from
 FROM reconcile_unapplied(:topic, :consumer, :key_parts)

@@ -137,7 +137,8 @@ BEGIN
     EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_reconcile', current_schema());
   END IF;
 
-  GRANT SELECT ON transactional_inbox, transactional_inbox_consumer, produce_watermark, produce_changed, produce_run, reconcile_open TO twinbox_reconcile;
+  GRANT SELECT ON transactional_inbox, transactional_inbox_consumer, produce_watermark, produce_changed, produce_run, reconcile_open, twinbox_name
+    TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
   GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;

@@ -63,6 +63,14 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
+  void aTopicThatStartsTomorrowHasNoVerdict() throws IOException {
+    readFrom("usage", daysAgo(-1));
+    put("from a service");
+
+    assertThat(reconcile()).as("%s", out).isEqualTo(4);
+  }
+
+  @Test
   void theAmountOfARowThatABackfillWouldSendIsNotListed() throws IOException {
     readFrom("usage", daysAgo(5));
     row("missed", "EUR", "1", null, daysAgo(4));

@@ -166,6 +166,31 @@ class SettledTotalsTest extends TotalsTestBase {
         .contains("not listed: Events of this span may still");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE transactional_inbox_consumer SET began_at = now() WHERE consumer = 'other'",
+        "UPDATE twinbox_name SET value = 'message-id' WHERE setting = 'twinbox.consume.key'",
+        "INSERT INTO twinbox_name VALUES ('twinbox.consume.key', 'other', 'payload.id')"
+      })
+  void noRepublishIsSuggestedThatAnotherConsumerCouldApplyAgain(String newOrWithAnotherKey) {
+    publishTwentyMinutesAgo();
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES ('other', 'o', '2020-01-01');
+        INSERT INTO twinbox_name VALUES ('topic.name', 'other', 'orders'), ('twinbox.consume.key', 'other', 'attributes.outbox_id')
+        """);
+    reconcile();
+    assertThat(out.toString()).contains("1  lost", "outbox-republish");
+
+    jdbc.execute(newOrWithAnotherKey);
+
+    assertThat(reconcile()).isOne();
+    assertThat(out.toString())
+        .contains("1  lost", "docs/runbook.md")
+        .doesNotContain("outbox-republish");
+  }
+
   @Test
   void aSumWithARowThatHasNotSettledIsLeftOutAndClosesNoDifference() throws Exception {
     settings.put("twinbox.consumer", "ledger");
