@@ -2,7 +2,6 @@ package io.twinbox.command;
 
 import io.twinbox.config.TopicSettings;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
@@ -45,7 +44,7 @@ record HeldConsumer(
       RestoredDatabase other,
       Environment settings,
       String reason,
-      PrintWriter err)
+      Heartbeat progress)
       throws SQLException, IOException {
     MapSqlParameterSource parameters =
         new MapSqlParameterSource(Map.of("consumer", name, "attributes", "{}", "reason", reason))
@@ -54,7 +53,7 @@ record HeldConsumer(
             .addValue("backup", inbox.backup(), Types.OTHER)
             .addValue("stopped", null, Types.OTHER)
             .addValue("repeat_call", repeatCall, Types.OTHER);
-    LostEvents lost = new LostEvents(inbox, parameters, err);
+    LostEvents lost = new LostEvents(inbox, parameters, progress);
     Databases databases =
         new Databases(TopicSettings.with(settings, Map.of("twinbox.consumer", name)));
     String problem = store(lost, findOutbox(inbox, other), databases);

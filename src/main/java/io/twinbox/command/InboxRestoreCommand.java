@@ -74,7 +74,8 @@ final class InboxRestoreCommand implements Callable<Integer> {
     requireTimes();
     MapSqlParameterSource parameters = parameters();
     Databases databases = new Databases(environment);
-    try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
+    try (Heartbeat progress = new Heartbeat(spec.commandLine().getErr());
+        RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase other = RestoredDatabase.outboxIfSeparate(databases)) {
       RestoredDatabase outbox = other == null ? inbox : other;
       String consumer = environment.getRequiredProperty("twinbox.consumer");
@@ -93,10 +94,7 @@ final class InboxRestoreCommand implements Callable<Integer> {
       }
       copy.warnIfEmpty(outbox.connection(), parameters);
       LostEvents lost =
-          new LostEvents(
-              inbox,
-              parameters.addValue("stopped", until, Types.OTHER),
-              spec.commandLine().getErr());
+          new LostEvents(inbox, parameters.addValue("stopped", until, Types.OTHER), progress);
       lost.store(outbox, databases, from, batch -> true);
       if (inbox.hold() == null) {
         requireRestored(inbox.jdbc(), parameters, lost);

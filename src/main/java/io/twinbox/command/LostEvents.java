@@ -3,7 +3,6 @@ package io.twinbox.command;
 import io.twinbox.database.SqlResources;
 import io.twinbox.produce.Progress;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Types;
@@ -35,16 +34,16 @@ final class LostEvents {
 
   private final RestoredDatabase inbox;
   private final MapSqlParameterSource parameters;
-  private final PrintWriter err;
+  private final Heartbeat report;
 
   /**
    * @param inbox in its transaction
    * @param parameters name the consumer and its settings
    */
-  LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, PrintWriter err) {
+  LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, Heartbeat report) {
     this.inbox = inbox;
     this.parameters = parameters;
-    this.err = err;
+    this.report = report;
   }
 
   /**
@@ -103,7 +102,7 @@ final class LostEvents {
   }
 
   private Progress progress(String what) {
-    return new Progress(err::println, what + " for " + parameters.getValue("consumer"));
+    return new Progress(report, what + " for " + parameters.getValue("consumer"));
   }
 
   static String statement(String name) {

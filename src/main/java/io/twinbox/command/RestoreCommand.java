@@ -70,7 +70,7 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws SQLException, IOException, InterruptedException {
     requireValidOptions();
     Databases databases = new Databases(environment);
-    try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
+    try (Heartbeat progress = new Heartbeat(spec.commandLine().getErr());
         RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
       RestoredDatabase named = named(inbox, outbox);
@@ -87,7 +87,7 @@ final class RestoreCommand implements Callable<Integer> {
             "The database is not held, so there is nothing to do. If it was restored all the same, check that this is the restored one, and add --backup.");
       }
       for (RestoredDatabase database : nothingLost ? List.<RestoredDatabase>of() : restored) {
-        restoreConsumers(database, database == inbox ? outbox : null);
+        restoreConsumers(database, database == inbox ? outbox : null, progress);
       }
       both.forEach(database -> adviseOnCalls(database, !nothingLost && !restored.isEmpty()));
       restored.forEach(database -> database.endHold(null, reason));
@@ -171,12 +171,13 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void restoreConsumers(RestoredDatabase database, RestoredDatabase outbox)
+  private void restoreConsumers(
+      RestoredDatabase database, RestoredDatabase outbox, Heartbeat progress)
       throws SQLException, IOException {
     PrintWriter out = spec.commandLine().getOut();
     for (HeldConsumer consumer : HeldConsumer.in(database)) {
       HeldConsumer.Result result =
-          consumer.restore(database, outbox, environment, reason, spec.commandLine().getErr());
+          consumer.restore(database, outbox, environment, reason, progress);
       out.printf("%n%s%n", consumer.name());
       result
           .summary()
