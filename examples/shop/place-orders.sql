@@ -26,13 +26,15 @@ WITH placed AS (
 SELECT count(outbox_put('orders',
                         jsonb_build_object('order_id', order_id, 'customer_id', 'cus_' || order_id, 'lines', lines, 'total', total,
                                            'payment_method', CASE WHEN declined THEN 'pm_card_chargeDeclined' ELSE 'pm_card_visa' END),
-                        '{"type": "order.placed"}', order_id)) AS placed
+                        '{"type": "order.placed"}', order_id, event_key => 'placed ' || order_id)) AS placed
 FROM sale;
 
-SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id), '{"type": "order.cancelled"}', order_id)) AS cancelled
+SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id), '{"type": "order.cancelled"}', order_id,
+                        event_key => 'cancelled ' || order_id)) AS cancelled
 FROM sale
 WHERE cancelled;
 
-SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id, 'amount', refund), '{"type": "refund.requested"}', order_id)) AS refunded
+SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id, 'amount', refund), '{"type": "refund.requested"}', order_id,
+                        event_key => 'refund ' || order_id)) AS refunded
 FROM sale
 WHERE refund IS NOT NULL;

@@ -1,7 +1,7 @@
 -- Says whether a consumer has been reading for the last 15 minutes, and how it began. It has only been seen once its row exists.
 SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at END AS stopped_at,
-       p.paused_at IS NULL AND seen_at >= now() - interval '1 minute'
-         AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer), 'epoch') < now() - interval '15 minutes'
+       p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
+         AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
        began_at,
        ARRAY((SELECT idempotency_key FROM transactional_inbox WHERE consumer = :consumer ORDER BY created_at LIMIT 1000)

@@ -1,4 +1,4 @@
--- Lists the consumers that are held, with what they have recorded about themselves. A name is NULL if it is not certain.
+-- Lists the consumers, with what they have recorded about themselves. A name is NULL if it is not certain.
 SELECT consumer AS name, topic, key_parts, CAST(repeat_call AS text) AS repeat_call,
        EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = known.consumer) AS has_begun
 FROM (SELECT used_by,
@@ -8,5 +8,4 @@ FROM (SELECT used_by,
       WHERE setting IN ('topic.name', 'twinbox.consume.key')
       GROUP BY used_by) AS known (consumer, topic, key_parts)
 FULL JOIN transactional_inbox_consumer USING (consumer)
-WHERE NOT EXISTS (SELECT FROM twinbox_hold WHERE consumer = ANY (released))
 ORDER BY consumer

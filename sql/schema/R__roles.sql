@@ -141,6 +141,7 @@ BEGIN
     TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
+  GRANT SELECT ON twinbox_database TO twinbox_reconcile;
   GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (seq, topic_name, ordering_key, due_at) ON pubsub_outbox_queue TO twinbox_reconcile;

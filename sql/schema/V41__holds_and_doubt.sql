@@ -127,7 +127,8 @@ BEGIN
       known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
     END IF;
     known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
-    known.held_at := now();
+    -- Each of the processes reports the same loss.
+    known.held_at := CASE WHEN known.held_at IS NULL OR signs && ARRAY['copy', 'timeline'] THEN now() ELSE known.held_at END;
     known.released := '{}';
   END IF;
   -- A process that has worked here until the end has found all its commits, so it was only a failover.

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import java.io.IOException;
@@ -72,13 +73,13 @@ final class InboxRestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws SQLException, IOException, InterruptedException {
     requireTimes();
-    MapSqlParameterSource parameters = parameters();
     Databases databases = new Databases(environment);
     try (Heartbeat progress = new Heartbeat(spec.commandLine().getErr());
         RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase other = RestoredDatabase.outboxIfSeparate(databases)) {
       RestoredDatabase outbox = other == null ? inbox : other;
       String consumer = environment.getRequiredProperty("twinbox.consumer");
+      MapSqlParameterSource parameters = parameters(inbox, consumer);
       boolean isHeld = inbox.holds(consumer);
       if (isHeld) {
         inbox.awaitProcesses(consumer);
@@ -123,14 +124,29 @@ final class InboxRestoreCommand implements Callable<Integer> {
     }
   }
 
-  private MapSqlParameterSource parameters() {
+  /** Outside the consumer's folder, these are the settings that it has recorded. */
+  private MapSqlParameterSource parameters(RestoredDatabase inbox, String consumer) {
+    MapSqlParameterSource parameters =
+        copy.parameters(environment).addValue("backup", backup, Types.OTHER);
+    for (RecordedConsumer recorded : RecordedConsumer.in(inbox)) {
+      if (recorded.name().equals(consumer) && recorded.isCertain() && !isInFolderOf(recorded)) {
+        return recorded.addTo(parameters);
+      }
+    }
     Duration repeatCall =
         DurationStyle.detectAndParse(
             environment.getRequiredProperty("twinbox.consume.repeat-call"));
     boolean calls = Folders.hasCall(copy.consumersFolder(environment));
-    return copy.parameters(environment)
-        .addValue("backup", backup, Types.OTHER)
-        .addValue("repeat_call", calls ? repeatCall : null, Types.OTHER);
+    return parameters.addValue("repeat_call", calls ? repeatCall : null, Types.OTHER);
+  }
+
+  private boolean isInFolderOf(RecordedConsumer consumer) {
+    return Folders.hasHandler(TopicSettings.folder(environment))
+        && consumer.topic().equals(environment.getProperty("topic.name"))
+        && TopicSettings.inFile(environment, "twinbox.consumer")
+            .map(environment::resolvePlaceholders)
+            .orElse(consumer.name())
+            .equals(consumer.name());
   }
 
   /** A restore may make a new server, while this command still connects to the old one. */

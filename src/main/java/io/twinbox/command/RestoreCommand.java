@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -175,40 +177,46 @@ final class RestoreCommand implements Callable<Integer> {
       RestoredDatabase database, RestoredDatabase outbox, Heartbeat progress)
       throws SQLException, IOException {
     PrintWriter out = spec.commandLine().getOut();
-    for (HeldConsumer consumer : HeldConsumer.in(database)) {
-      HeldConsumer.Result result =
-          consumer.restore(database, outbox, environment, reason, progress);
+    MapSqlParameterSource parameters =
+        new MapSqlParameterSource(Map.of("attributes", "{}", "reason", reason))
+            .addValue("backup", database.backup(), Types.OTHER)
+            .addValue("stopped", null, Types.OTHER);
+    for (RecordedConsumer consumer : RecordedConsumer.in(database)) {
+      if (database.hold() != null && !database.holds(consumer.name())) {
+        continue;
+      }
+      LostEvents lost = new LostEvents(database, consumer.addTo(parameters), progress);
+      String problem = consumer.store(lost, database, outbox, environment);
+      lost.putInDoubt();
+      List<Map<String, Object>> summary = lost.summary();
       out.printf("%n%s%n", consumer.name());
-      result
-          .summary()
-          .forEach(row -> out.printf("%,12d  %s%n", row.get("messages"), row.get("outcome")));
-      if (result.problem() != null) {
-        Table.wrap(out, "  ", "It is left paused, because %s.".formatted(result.problem()), 2);
-        pause(database, consumer.name(), result.problem());
-      } else if (result.summary().isEmpty()) {
-        out.println("  has lost no event that is in the outbox");
+      summary.forEach(
+          row -> out.printf("%,12d  %s%n", (Long) row.get("messages"), row.get("outcome")));
+      if (problem != null) {
+        Table.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
+        pause(database, consumer, problem);
+      } else if (summary.isEmpty()) {
+        out.println("  has lost none of the events that are in the outbox now");
       }
     }
   }
 
-  private void pause(RestoredDatabase database, String consumer, String problem) {
-    String options = "--reason=%s --yes".formatted(Shell.quote(reason));
-    String restore =
-        "inbox-restore --backup=%s --stopped=%s --restored %s"
-            .formatted(database.backup(), database.until(), options);
+  private void pause(RestoredDatabase database, RecordedConsumer consumer, String problem) {
+    String program = consumer.isCertain() ? programFor(consumer.name()) : "java -jar twinbox.jar";
+    String commands =
+        "%1$s inbox-restore --backup=%2$s --stopped=%3$s --restored --reason=%4$s --yes%n  %1$s resume --reason=%4$s --yes"
+            .formatted(program, database.backup(), database.until(), Shell.quote(reason));
     database
         .jdbc()
         .queryForMap(
             "SELECT count(*) FROM twinbox_pause('consume', :consumer, :why)",
             Map.of(
                 "consumer",
-                consumer,
+                consumer.name(),
                 "why",
-                "restore could not bring back its events, because %s. In its maintain pod, run %s, and then resume"
-                    .formatted(problem, restore)));
-    nextSteps.add(
-        "In the maintain pod of %s, run:%n  %2$s %3$s%n  %2$s resume %4$s"
-            .formatted(consumer, Shell.program(Path.of("."), Path.of(".")), restore, options));
+                "restore has not stored its lost events, because %s. Its commands: %s"
+                    .formatted(problem, commands.replaceAll("\\R +", " && "))));
+    nextSteps.add("Bring back the events of %s:%n  %s".formatted(consumer.name(), commands));
   }
 
   private void adviseOnCalls(RestoredDatabase database, boolean hasRestored) {
@@ -217,12 +225,11 @@ final class RestoreCommand implements Callable<Integer> {
             .jdbc()
             .queryForList(LostEvents.statement("to-settle"), Map.of("has_restored", hasRestored))) {
       nextSteps.add(
-          "Settle the calls of %s. %s Then run this, and again whenever failures shows more:%n  TWINBOX_CONSUMER=%s %s call-settle --made=FILE --others=make --reason=%s --yes"
+          "Settle the calls of %s. %s Then run this, and again whenever failures shows more:%n  %s call-settle --made=FILE --others=make --reason=%s --yes"
               .formatted(
                   row.get("consumer"),
                   row.get("advice"),
-                  Shell.quote(row.get("consumer")),
-                  program(),
+                  programFor(row.get("consumer")),
                   Shell.quote(reason)));
     }
   }
@@ -243,10 +250,7 @@ final class RestoreCommand implements Callable<Integer> {
                 .formatted(program(), first.truncatedTo(ChronoUnit.SECONDS)));
       }
     }
-    PrintWriter out = spec.commandLine().getOut();
-    for (int i = 0; i < nextSteps.size(); i++) {
-      out.printf("%n%d. %s%n", i + 1, nextSteps.get(i));
-    }
+    nextSteps.forEach(step -> say("%n- %s".formatted(step)));
   }
 
   private void adviseOnCommit(RestoredDatabase database) {
@@ -259,13 +263,17 @@ final class RestoreCommand implements Callable<Integer> {
               .formatted(database.backup().truncatedTo(ChronoUnit.SECONDS)));
     }
     nextSteps.add(
-        "Run:%n  %s restore%s%s%s --reason=%s --yes"
+        "Look at the dry run again, and then run:%n  %s restore%s%s%s --reason=%s --yes"
             .formatted(
                 program(),
                 nothingLost ? " --nothing-lost" : "",
                 backup == null ? "" : " --backup=" + backup,
                 side == null ? "" : " --database=" + side,
                 Shell.quote(reason)));
+  }
+
+  private String programFor(Object consumer) {
+    return "TWINBOX_CONSUMER=%s %s".formatted(Shell.quote(consumer), program());
   }
 
   private String program() {

@@ -24,7 +24,7 @@ import org.springframework.stereotype.Component;
 @Component
 public class RestoreCheck implements BeanPostProcessor {
 
-  private record Heartbeat(UUID process, long beat) {}
+  private record Heartbeat(UUID process, long beat, long nanoTime) {}
 
   private record Work(String key, String kind) {}
 
@@ -56,7 +56,7 @@ public class RestoreCheck implements BeanPostProcessor {
   }
 
   void reported(UUID process, long beat) {
-    heartbeat = new Heartbeat(process, beat);
+    heartbeat = new Heartbeat(process, beat, System.nanoTime());
   }
 
   /** For a hold, which covers everything that may be missing. */
@@ -113,6 +113,7 @@ public class RestoreCheck implements BeanPostProcessor {
         Stream.of(event, call).filter(Objects::nonNull).anyMatch(work -> !has(jdbc, work));
     return jdbc.sql(RECONNECT)
         .params(Map.of("process", last.process, "beat", last.beat, "hasLostWork", hasLostWork))
+        .param("secondsAway", (System.nanoTime() - last.nanoTime) / 1e9)
         .query(Boolean.class)
         .single();
   }

@@ -69,7 +69,7 @@ abstract class CommandTestBase extends TwinboxTest {
 
   /** Commits a repair, and returns its output with single spaces. */
   String repair(String command) {
-    assertThat(commit(command)).as("%s", err).isZero();
+    assertThat(commit(command)).as("%s%s", out, err).isZero();
     return out.toString().replaceAll(" +", " ");
   }
 

@@ -179,7 +179,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
         Stream.concat(Stream.of(arguments), Stream.of("--reason=INC-7", "--yes"))
             .toArray(String[]::new);
     assertThat(runOn(inboxUrl, all)).as("%s", err).isZero();
-    assertThat(err.toString().lines()).allMatch(line -> line.contains("outcome --repair="));
+    assertThat(err.toString()).doesNotContain("Skipped");
   }
 
   private int runOn(String url, String... arguments) {

@@ -30,7 +30,7 @@ class RestoreCommandTest extends CommandTestBase {
 
   private void consumer(String name, String topic) {
     jdbc.update(
-        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES (?, 's', NULL)",
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at, new_seen_at) VALUES (?, 's', NULL, now())",
         name);
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', ?, ?), ('twinbox.consume.key', ?, 'attributes.outbox_id')",
@@ -112,6 +112,15 @@ class RestoreCommandTest extends CommandTestBase {
         .allMatch(row -> row.matches("(filtered|elsewhere) .*inbox-restore --backup=.*"));
     assertThat(jdbc.queryForList("SELECT consumer FROM inbox_message", String.class))
         .containsExactly("charges");
+
+    // Its command works in the pod of another topic's consumer.
+    String printed =
+        jdbc.queryForObject(
+            "SELECT substring(reason FROM 'inbox-restore .*? --restored') FROM twinbox_pause WHERE name = 'filtered'",
+            String.class);
+    settings.put("twinbox.consumer", "filtered");
+    settings.put("topic.name", "other");
+    assertThat(repair(printed)).contains("2 take effect");
   }
 
   @Test

@@ -81,6 +81,7 @@ abstract class RestoreTestBase extends CommandTestBase {
   }
 
   void assertOnceAndInOrder(int perCustomer, String... others) {
+    eventually().until(() -> applied().size() >= perCustomer * CUSTOMERS.size() + others.length);
     eventually().until(() -> backlog() == 0 && count("pubsub_outbox_queue") == 0);
     List<String> all = new ArrayList<>(List.of(others));
     for (String customer : CUSTOMERS) {

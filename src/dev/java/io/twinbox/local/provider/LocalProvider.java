@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A payment provider that charges once for each Idempotency-Key, and answers a repeated request as
@@ -92,6 +93,10 @@ public final class LocalProvider implements AutoCloseable {
       reply(http, mails.page());
       return;
     }
+    if (http.getRequestURI().getPath().equals("/export.csv")) {
+      reply(http, new Answer(200, export(), Map.of("Content-Type", "text/csv")));
+      return;
+    }
     Map<String, String> headers = new ConcurrentHashMap<>();
     http.getRequestHeaders()
         .forEach(
@@ -114,6 +119,18 @@ public final class LocalProvider implements AutoCloseable {
               delay.apply(request, answer).toMillis(), TimeUnit.MILLISECONDS, threads)
           .execute(reply);
     }
+  }
+
+  /** The calls that were carried out, as call-settle takes them. */
+  private String export() {
+    return answers.entrySet().stream()
+        .filter(call -> call.getValue().status < 300)
+        .map(call -> quote(call.getKey()) + "," + quote(call.getValue().body) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private static String quote(String cell) {
+    return '"' + cell.replace("\"", "\"\"") + '"';
   }
 
   private Answer answer(Request request) {

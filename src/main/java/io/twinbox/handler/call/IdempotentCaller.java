@@ -92,7 +92,7 @@ public class IdempotentCaller {
   public Description describe() {
     RouteVersion version = routeVersion;
     return version == null
-        ? new Description(null, null, null)
+        ? new Description(hasRoute ? repeatSeconds : null, null, null)
         : new Description(repeatSeconds, version.hash(), version.files());
   }
 
