@@ -13,6 +13,7 @@ import org.apache.camel.Route;
 import org.apache.camel.spi.RoutePolicy;
 import org.apache.camel.spi.RoutePolicyFactory;
 import org.apache.camel.support.RoutePolicySupport;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -35,7 +36,10 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   private final String claim = SqlResources.read("sql/consume/claim-consumer.sql");
   private final JdbcTemplate jdbc;
-  private final IdempotentCaller calls;
+
+  /** It needs the Camel context, which would be created without this factory if this needed it. */
+  private final ObjectProvider<IdempotentCaller> calls;
+
   private final PubSubHealthIndicator health;
   private final String consumer;
   private final String subscription;
@@ -44,7 +48,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
 
   ConsumerNameLease(
       JdbcTemplate jdbc,
-      IdempotentCaller calls,
+      ObjectProvider<IdempotentCaller> calls,
       PubSubHealthIndicator health,
       @Value("${twinbox.consumer}") String consumer,
       @Value("projects/${google.cloud.project}/subscriptions/${subscription.name}")
@@ -94,7 +98,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private boolean claim() {
     boolean ours;
     try {
-      Description call = calls.describe();
+      Description call = calls.getObject().describe();
       ours =
           jdbc.update(
                   claim,
