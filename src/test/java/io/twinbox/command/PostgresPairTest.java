@@ -3,8 +3,11 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /** A pair whose sides are both in PostgreSQL. Two payouts were booked, and one was paid. */
 class PostgresPairTest extends CommandTestBase {
@@ -55,6 +58,17 @@ class PostgresPairTest extends CommandTestBase {
     jdbc.execute("INSERT INTO paid VALUES ('ann', 314.99)");
     assertThat(reconcile()).isZero();
     assertThat(rows("reconcile-status", "state")).containsExactly("balanced");
+  }
+
+  @Test
+  void withoutAnArgumentAProjectsFoldersAreReconciled(@TempDir Path project) throws IOException {
+    FileSystemUtils.copyRecursively(topicDir, project.resolve("topics/orders"));
+    settings.put("twinbox.topic-dir", project.toString());
+    settings.remove("topic.name");
+
+    assertThat(run("reconcile")).isOne();
+
+    assertThat(out.toString()).contains("Different: payouts");
   }
 
   @Test
