@@ -114,6 +114,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     for (int unused = turns - rows.size(); unused > 0; unused--) {
       calls.pace().passTurn(true);
     }
+    turns = 0;
     rows.forEach(row -> start(row, System.nanoTime() + RUN.toNanos()));
     if (!rows.isEmpty()) {
       wakePoller();
@@ -171,6 +172,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     private final Map<String, Object> row;
     private final long endOfRun;
     private final int holds = pause.hold().count();
+    private boolean hasTurnForNext;
     private boolean hasNext;
 
     Table(Map<String, Object> row, long endOfRun) {
@@ -198,10 +200,12 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
     @Override
     public boolean mayTakeNext() {
-      return row.get("ordering_key") != null
-          && System.nanoTime() - endOfRun < 0
-          && ServiceHelper.isStarted(replay)
-          && workers.lanes().takeTurnsOfStored(1) == 1;
+      hasTurnForNext =
+          row.get("ordering_key") != null
+              && System.nanoTime() - endOfRun < 0
+              && ServiceHelper.isStarted(replay)
+              && workers.lanes().takeTurnsOfStored(1) == 1;
+      return hasTurnForNext;
     }
 
     @Override
@@ -214,6 +218,9 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     public void ack() {
       count(row, -1);
       pause.end();
+      if (hasTurnForNext && !hasNext) {
+        calls.pace().passTurn(true);
+      }
       if (!hasNext) {
         wakePoller();
       }
@@ -227,12 +234,18 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   @Override
   public void commit(Consumer consumer, Endpoint endpoint, int polledMessages) {
-    pause.end();
+    endPoll();
   }
 
   @Override
   public boolean rollback(Consumer consumer, Endpoint endpoint, int retries, Exception cause) {
-    pause.end();
+    endPoll();
     return false;
+  }
+
+  /** Gives back the turns of a poll that has failed. Otherwise they would count as lost calls. */
+  private void endPoll() {
+    start(List.of());
+    pause.end();
   }
 }
