@@ -310,7 +310,7 @@ RETURNS text
 LANGUAGE sql
 IMMUTABLE
 RETURN 'Restored. The call ' || CASE doubt
-  WHEN 'recent' THEN 'is recent, so it can be repeated with its key'
+  WHEN 'recent' THEN 'is recent, and may have been made: look at the service'
   WHEN 'old' THEN 'may have been made: look at the service'
   WHEN 'unclear' THEN 'may have been made under another key, or waived: look at the service'
 END;
@@ -363,6 +363,8 @@ AS $$
     DO UPDATE SET doubt = excluded.doubt,
                   called_at = least(c.called_at, excluded.called_at),
                   open_calls = c.open_calls + 1,
+                  -- What was in flight at the time of the backup has ended.
+                  running = CASE WHEN anew THEN '{}' ELSE c.running END,
                   at_most_once = c.at_most_once OR excluded.at_most_once
   ),
   dead AS (

@@ -1,4 +1,7 @@
 -- Finds the message of each record. The key that was sent begins with the message's key, and may have a suffix such as /2 or -refund.
+-- A header row is dropped.
+DELETE FROM made WHERE line = 1 AND sent_key ~* '^[a-z_ -]*key *$';
+
 UPDATE made
 SET key = (
   SELECT candidate

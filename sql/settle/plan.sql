@@ -2,9 +2,6 @@
 CREATE TEMPORARY TABLE plan ON COMMIT DROP AS
 WITH record AS (
   SELECT key, min(response) AS response, count(DISTINCT (sent_key, response)) AS rows FROM made GROUP BY key
-),
-stranger AS (
-  SELECT FROM made WHERE key IS NULL AND NOT (line = 1 AND sent_key ~* '^[a-z_ -]*key *$')
 )
 SELECT m.id, record.response,
        CASE
@@ -13,7 +10,7 @@ SELECT m.id, record.response,
          WHEN :others = 'keep' THEN 'kept'
          WHEN m.call_state = 'in flight' THEN 'in flight'
          WHEN c.partly_done THEN 'partly done'
-         WHEN :others = 'make' AND EXISTS (TABLE stranger) THEN 'unknown keys'
+         WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE key IS NULL) THEN 'unknown keys'
          WHEN :others = 'waive' OR c.waived THEN 'waived'
          WHEN :others = 'make' AND c.doubt = 'unclear' THEN 'unclear'
          ELSE 'made'

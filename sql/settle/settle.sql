@@ -14,8 +14,9 @@ SELECT CASE outcome
          WHEN 'in flight' THEN 'stay in doubt, because they began in the last 10 minutes. Try again later'
          WHEN 'partly done' THEN 'stay in doubt, because a request of each has succeeded. Make the others by hand, and add them to the file'
          WHEN 'unknown keys' THEN format(
-           'stay in doubt, because the file has keys that this consumer does not know, as in row %s. Such a row may be one of these calls, another consumer''s, or that of an event that is still missing. Correct the file, or pass --others=make-all',
-           (SELECT coalesce(min(line) FILTER (WHERE line > 1), 1) FROM made WHERE key IS NULL))
+           'stay in doubt, because this consumer does not know the key in these rows of the file: %s. Remove those of other consumers. If an event has yet to come back, see docs/restore.md#rare-cases. If none of the rows is one of these calls, pass --others=make-all',
+           (SELECT array_to_string((array_agg(line ORDER BY line))[1 : 10], ', ') || CASE WHEN count(*) > 10 THEN format(' and %s more', count(*) - 10) ELSE '' END
+            FROM made WHERE key IS NULL))
          WHEN 'unclear' THEN
            'stay in doubt, because they may have had another key, or a waiver. Find them at the service by their content, add those that were made to the file under their key in inbox-dead, and pass --others=make-all'
        END AS outcome,

@@ -94,14 +94,18 @@ final class RestoredDatabase implements AutoCloseable {
     }
   }
 
+  void begin() throws SQLException {
+    connection.setAutoCommit(false);
+    InboxCopy.recordOperator(jdbc);
+  }
+
   /**
    * Begins the transaction, and puts in doubt what has happened between two times.
    *
    * @param stopped null for now
    */
   void begin(Instant given, Instant stopped) throws SQLException {
-    connection.setAutoCommit(false);
-    InboxCopy.recordOperator(jdbc);
+    begin();
     backup =
         given == null || (hold != null && hold.backup != null && hold.backup.isBefore(given))
             ? hold.backup
@@ -116,9 +120,26 @@ final class RestoredDatabase implements AutoCloseable {
     jdbc.getJdbcOperations().execute("SET LOCAL jit = off");
   }
 
-  /** Null before {@link #begin}. */
+  List<String> unreadTopics() {
+    return jdbc.queryForList(
+        LostEvents.statement("unread-topics"), Map.of("backup", backup.toString()), String.class);
+  }
+
+  void pause(String consumer, String why) {
+    jdbc.getJdbcOperations()
+        .queryForList("SELECT FROM twinbox_pause('consume', ?, ?)", consumer, why);
+  }
+
   Instant backup() {
     return backup;
+  }
+
+  /** The time of the backup or, if that is earlier, of the oldest event that is stored here. */
+  Instant firstEvent() {
+    return jdbc.queryForObject(
+        "SELECT least(min(published_at) - interval '1 minute', :backup) FROM transactional_inbox_dead_letter WHERE discarded_at IS NULL",
+        new MapSqlParameterSource().addValue("backup", backup, Types.OTHER),
+        Instant.class);
   }
 
   Instant until() {
