@@ -34,6 +34,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN i.consumer IS NOT NULL OR l.state = 'applied' THEN 'applied'
          WHEN l.state = 'dead' AND l.replay OR l.state = 'due' THEN 'in flight'
          WHEN l.state = 'dead' AND l.call_state = 'unknown' THEN 'unknown outcome'
+         WHEN l.state = 'dead' AND l.attempts = 0 AND l.call_state IS NULL THEN 'undecided'
          WHEN l.state = 'dead' THEN 'dead letter'
          WHEN l.state = 'retrying' THEN 'failing'
          WHEN l.state = 'held back' AND dead_letter.id IS NOT NULL THEN 'held back by a dead letter'

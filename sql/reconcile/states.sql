@@ -23,6 +23,7 @@ FROM (VALUES
   (14, 'lost and deleted', 'fault', 'Published, but not applied, and their payloads have been deleted. Only a backup of the outbox has them.'),
   (15, 'dead letter', 'fault', 'Their handler has failed too many times.'),
   (16, 'unknown outcome', 'fault', 'Their call may have taken effect. Look at the service, then run failures, which says how to settle them.'),
+  (16, 'undecided', 'fault', 'A restore has left them to an operator, because a replay could take effect twice or out of order. Run failures, which says what to check.'),
   (17, 'not in the outbox', 'fault', 'The consumer has them, but the outbox does not, as after a restore. Emitted again without their old event_key, they would take effect twice.'),
   (18, 'held back by a dead event', 'fault', 'They wait in the outbox until these earlier events of their ordering keys are replayed or discarded:'),
   (19, 'held back by a dead letter', 'fault', 'They wait until these earlier events of their ordering keys are replayed or discarded:')

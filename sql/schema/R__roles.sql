@@ -148,7 +148,7 @@ BEGIN
   GRANT SELECT (id, topic_name, done_at, discard_reason) ON pubsub_outbox_done TO twinbox_reconcile;
   GRANT SELECT (topic_name, source, event_key) ON produce_reject TO twinbox_reconcile;
   GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
-  GRANT SELECT (id, consumer, key, state, call_state, replay, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
+  GRANT SELECT (id, consumer, key, state, call_state, replay, attempts, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
 END
 $$;

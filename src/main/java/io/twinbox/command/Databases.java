@@ -121,7 +121,7 @@ final class Databases {
           inbox,
           outbox,
           "inbox_message",
-          "key, id, state, call_state, replay, last_failed_at, ordering_key",
+          "key, id, state, call_state, replay, attempts, last_failed_at, ordering_key",
           "true");
     }
   }

@@ -68,7 +68,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     // These steps are new. The consumer ignores the events that it has applied.
     repair("restore");
     eventually().until(() -> backlog() == 0 && count("pubsub_outbox_queue") == 0);
-    repair("inbox-replay");
+    repair("inbox-replay --error-like=event_key");
     settle(6);
     eventually()
         .untilAsserted(

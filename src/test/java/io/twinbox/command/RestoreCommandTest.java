@@ -186,11 +186,13 @@ class RestoreCommandTest extends CommandTestBase {
     put("without a key");
     repair("restore");
     repair("inbox-replay");
+    assertThat(calls()).containsExactly("with a key recent", "without a key unclear");
+    repair("inbox-replay --error-like=Restored");
     assertThat(calls()).containsExactly("with a key settled", "without a key unclear");
 
     jdbc.execute("UPDATE transactional_inbox_consumer SET call_changed_at = now()");
     repair("restore --backup=" + Instant.now().minusSeconds(60));
-    repair("inbox-replay");
+    repair("inbox-replay --error-like=Restored");
     assertThat(calls()).containsExactly("with a key old", "without a key unclear");
   }
 
