@@ -1,0 +1,120 @@
+package io.twinbox.consume;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.withSettings;
+import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
+import static org.springframework.test.util.ReflectionTestUtils.setField;
+
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.handler.call.IdempotentCaller;
+import io.twinbox.handler.call.Pace;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.camel.Exchange;
+import org.springframework.beans.factory.BeanFactory;
+
+/** Takes the place of the workers' threads: one message at a time, on the caller's thread. */
+public final class ManualWorkers {
+
+  private final BeanFactory beans;
+  private final BooleanSupplier isAlive;
+  private final Deque<Delivery> taken = new ArrayDeque<>();
+
+  public ManualWorkers(BeanFactory beans, BooleanSupplier isAlive) {
+    this.beans = beans;
+    this.isAlive = isAlive;
+    Workers queue =
+        mock(
+            Workers.class,
+            withSettings()
+                .stubOnly()
+                .defaultAnswer(
+                    add -> {
+                      taken.add(add.getArgument(0));
+                      return null;
+                    }));
+    setField(beans.getBean(StoredMessages.class), "workers", queue);
+  }
+
+  /**
+   * Returns whether the message was acknowledged.
+   *
+   * @param consume sends an exchange through that route
+   */
+  public boolean deliver(PubsubMessage message, Consumer<Consumer<Exchange>> consume) {
+    Source source = new Source(delivery -> consume.accept(delivery::fill), null);
+    run(new Delivery(message, beans.getBean(MessageKey.class).of(message), null, source));
+    return source.acknowledged;
+  }
+
+  /**
+   * Attempts a stored message and those that follow it, and returns whether one was due.
+   *
+   * @param replay runs that route
+   */
+  public boolean attemptStored(Runnable replay) {
+    setField(beans.getBean(StoredMessages.class), "turns", 1);
+    replay.run();
+    boolean wasDue = !taken.isEmpty();
+    while (!taken.isEmpty()) {
+      Delivery stored = taken.remove();
+      Source source = new Source(stored.source::attempt, stored.source);
+      Delivery delivery = new Delivery(stored.message, stored.key, stored.row, source);
+      delivery.call.response = stored.call.response;
+      run(delivery);
+      stored.source.ack();
+    }
+    return wasDue;
+  }
+
+  private void run(Delivery delivery) {
+    // The pace follows the real time.
+    setField(beans.getBean(IdempotentCaller.class), "pace", new Pace(Clock.systemUTC()));
+    invokeMethod(beans.getBean(Workers.class), "applyOrStore", List.of(delivery));
+  }
+
+  private final class Source implements Delivery.Source {
+    private final Consumer<Delivery> route;
+    private final Delivery.Source table;
+    private boolean acknowledged;
+
+    Source(Consumer<Delivery> route, Delivery.Source table) {
+      this.route = route;
+      this.table = table;
+    }
+
+    @Override
+    public void attempt(Delivery delivery) {
+      route.accept(delivery);
+    }
+
+    /** A message that cannot be stored is given up at once. */
+    @Override
+    public boolean isOpen() {
+      return false;
+    }
+
+    @Override
+    public boolean mayTakeNext() {
+      return table != null;
+    }
+
+    @Override
+    public void tookNext(Map<String, Object> row) {
+      table.tookNext(row);
+    }
+
+    @Override
+    public void ack() {
+      acknowledged = isAlive.getAsBoolean();
+    }
+
+    @Override
+    public void nack() {}
+  }
+}

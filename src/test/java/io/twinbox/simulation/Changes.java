@@ -1,0 +1,225 @@
+package io.twinbox.simulation;
+
+import static io.twinbox.simulation.Operator.COMMIT;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.simulation.Model.Order;
+import io.twinbox.simulation.Model.Origin;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.NestedExceptionUtils;
+
+/** What the operator decides to do, by the steps that the docs and the errors give. */
+final class Changes {
+
+  private static final Pattern FROM = Pattern.compile("twinbox\\.produce\\.from=(\\S+Z)");
+  private static final Pattern ACCEPT = Pattern.compile("`(accept-name .*?)`");
+
+  /**
+   * @param erase the command, or null for a discard
+   */
+  record Drop(List<Pod> consumers, int order, String erase) {}
+
+  /** What has to be done again if a restore undoes it. */
+  final List<Drop> sinceBackup = new ArrayList<>();
+
+  final List<Integer> erased = new ArrayList<>();
+  final List<Pod> pausedForDiscards = new ArrayList<>();
+
+  /** The command inbox-history, if it has run since the backup. */
+  String history;
+
+  private final World world;
+  private final Machines machines;
+  private final Operator operator;
+
+  Changes(World world, Operator operator) {
+    this.world = world;
+    this.machines = world.machines;
+    this.operator = operator;
+  }
+
+  void editCall() {
+    machines.editCall();
+    world.story.tell(Kind.EDIT_CALL, "billing is deployed with another idempotency key.");
+  }
+
+  void discard(int choice) {
+    List<Pod> consumers = machines.consumers.stream().filter(c -> !stored(c).isEmpty()).toList();
+    if (!consumers.isEmpty()) {
+      Pod consumer = Run.pick(consumers, choice);
+      int order = Run.pick(List.copyOf(stored(consumer).values()), choice / 3);
+      discard(consumer, order);
+      if (!stored(consumer).containsValue(order)) {
+        world.story.count(Kind.DISCARD);
+        world.model.forbid(consumer.name, order, Model.DROPPED);
+        sinceBackup.add(new Drop(List.of(consumer), order, null));
+      } else {
+        world.model.excuse(consumer.name, order);
+      }
+    }
+  }
+
+  private void discard(Pod consumer, int order) {
+    List<String> keys = keysOf(order, stored(consumer));
+    if (!keys.isEmpty()) {
+      operator.run(consumer, "inbox-discard --ids=" + String.join(",", keys) + COMMIT);
+    }
+  }
+
+  /** A message that the restore has lost can only be discarded when it is stored again. */
+  void repeatDuringHold() {
+    for (Drop drop : sinceBackup) {
+      if (drop.erase != null) {
+        erase(drop);
+      } else {
+        pausedForDiscards.addAll(drop.consumers);
+        operator.run(drop.consumers.get(0), "pause" + COMMIT);
+      }
+    }
+  }
+
+  void discardAgain(Pod consumer) {
+    sinceBackup.stream()
+        .filter(drop -> drop.erase == null && drop.consumers.contains(consumer))
+        .forEach(drop -> discard(consumer, drop.order));
+  }
+
+  void repeatAfterHold() {
+    for (Pod consumer : pausedForDiscards) {
+      discardAgain(consumer);
+      operator.run(consumer, "resume" + COMMIT);
+    }
+    pausedForDiscards.clear();
+  }
+
+  void forgetRepairs() {
+    sinceBackup.forEach(drop -> drop.consumers.forEach(c -> world.model.allow(c.name, drop.order)));
+    sinceBackup.clear();
+  }
+
+  private Map<String, Integer> stored(Pod consumer) {
+    return world.stored(consumer, "true");
+  }
+
+  private static List<String> keysOf(int order, Map<String, Integer> orders) {
+    return orders.keySet().stream().filter(key -> orders.get(key) == order).toList();
+  }
+
+  /** Follows "Erase a customer" in the runbook. */
+  void erase(int choice) {
+    Map<String, Integer> events = world.inOutbox("true");
+    if (events.isEmpty()) {
+      return;
+    }
+    int order = Run.pick(List.copyOf(events.values()), choice);
+    String command = "erase --json --ids=" + String.join(",", keysOf(order, events)) + COMMIT;
+    Drop drop = new Drop(List.of(machines.ledger, machines.billing), order, command);
+    erase(drop);
+    erased.add(order);
+    sinceBackup.add(drop);
+  }
+
+  private void erase(Drop drop) {
+    world.story.tell(Kind.ERASE, "The operator erases order %d.", drop.order);
+    for (Pod consumer : drop.consumers) {
+      world.model.excuse(consumer.name, drop.order);
+      JsonNode lines = operator.look(consumer, drop.erase + machines.option(machines.inbox)).json();
+      if (lines.findValuesAsText("result").stream().allMatch("erased"::equals)) {
+        world.model.forbid(consumer.name, drop.order, Model.DROPPED);
+      }
+    }
+    if (machines.hasTwoDatabases()) {
+      operator.look(machines.orders, drop.erase);
+    }
+  }
+
+  void republish(int choice) {
+    world.story.count(Kind.REPUBLISH);
+    operator.repair(
+        choice % 2 == 0 ? machines.orders : machines.mail,
+        "outbox-republish --since=" + World.START + COMMIT);
+  }
+
+  /** The table stays the same. As the error demands, the old produce has a last successful run. */
+  void renameSource() {
+    if (!world.produce()) {
+      return;
+    }
+    world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
+    for (Order order : world.model.orders) {
+      // docs/add-a-topic.md: earlier rows that arrive late are never read.
+      if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
+        machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
+      }
+    }
+    world.earliestRow = world.now();
+    machines.configureTopic("twinbox.source", "webshop");
+    start(machines.orders);
+  }
+
+  /** Starts a pod, and does what it says if it refuses. */
+  void start(Pod pod) {
+    try {
+      pod.start();
+    } catch (RuntimeException e) {
+      String error = NestedExceptionUtils.getMostSpecificCause(e).getMessage();
+      Matcher accept = ACCEPT.matcher(error);
+      if (!accept.find()) {
+        throw e;
+      }
+      Matcher from = FROM.matcher(error);
+      if (from.find()) {
+        world.story.tell("As the error says, the operator sets %s.", from.group());
+        machines.configureTopic("twinbox.produce.from", Instant.parse(from.group(1)));
+      }
+      operator.run(pod, accept.group(1));
+      pod.start();
+    }
+  }
+
+  /** Follows "Start a consumer with the past", with or without an old system that has charged. */
+  void addBilling(int choice) {
+    Pod billing = machines.billing;
+    if (world.broker.isSubscribed(billing)) {
+      return;
+    }
+    world.story.tell(Kind.ADD_BILLING, "billing is added.");
+    operator.run(billing, "pause" + COMMIT);
+    world.broker.subscribe(billing);
+    billing.start();
+    billing.heartbeat();
+    world.tick();
+    history = "inbox-history" + COMMIT;
+    if (choice % 2 == 0) {
+      world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
+    } else {
+      history += " --calls-from=" + world.now();
+      world.model.orders.forEach(order -> waive(order.number()));
+      world.earliestRow = world.now();
+    }
+    if (operator.run(billing, history).exitCode() != 0) {
+      throw new Model.Violation("Refused history", history);
+    }
+    operator.run(billing, "resume" + COMMIT);
+  }
+
+  private void waive(int order) {
+    world.model.forbid("billing", order, "is history");
+  }
+
+  void addLedger() {
+    if (!world.broker.isSubscribed(machines.ledger)) {
+      world.story.tell(Kind.ADD_LEDGER, "The ledger is added, without the past.");
+      world.broker.published.forEach(world.model::predatesLedger);
+      world.pass(Duration.ofMinutes(1));
+      world.broker.subscribe(machines.ledger);
+      machines.ledger.start();
+    }
+  }
+}

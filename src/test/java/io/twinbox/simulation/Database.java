@@ -1,0 +1,143 @@
+package io.twinbox.simulation;
+
+import io.twinbox.database.SqlResources;
+import io.twinbox.local.LocalPostgres;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Deque;
+import java.util.Properties;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.util.HostSpec;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * A real database with the simulation's clock. Its sessions are reused, because new ones are slow.
+ */
+final class Database {
+
+  /** Sees each statement and commit of a connection before the database does. */
+  interface Wire {
+    void send(String sql) throws SQLException;
+  }
+
+  final JdbcTemplate jdbc;
+  final String url;
+  private final int port;
+  private final Deque<Session> idleOfPods = new ConcurrentLinkedDeque<>();
+  private final Deque<Session> idleOfCommands = new ConcurrentLinkedDeque<>();
+
+  /** Creates a copy of what {@link #createTemplate} has made. */
+  Database(LocalPostgres server, String name) {
+    url = server.url(name);
+    port = server.port();
+    new JdbcTemplate(server.dataSource())
+        .execute("CREATE DATABASE %1$s TEMPLATE simulation".formatted(name));
+    jdbc =
+        new JdbcTemplate(
+            new SingleConnectionDataSource(url, LocalPostgres.USER, LocalPostgres.PASSWORD, true));
+  }
+
+  static void createTemplate(LocalPostgres server) {
+    JdbcTemplate admin = new JdbcTemplate(server.dataSource());
+    admin.execute("ALTER ROLE CURRENT_USER SET jit = off");
+    admin.execute("CREATE DATABASE simulation");
+    DataSource template =
+        new DriverManagerDataSource(
+            server.url("simulation"), LocalPostgres.USER, LocalPostgres.PASSWORD);
+    new JdbcTemplate(template).execute(SqlResources.read("simulation/before-migrations.sql"));
+    Flyway.configure()
+        .dataSource(template)
+        .locations("classpath:sql/schema")
+        .table("twinbox_schema_history")
+        .load()
+        .migrate();
+    new JdbcTemplate(template).execute(SqlResources.read("simulation/after-migrations.sql"));
+  }
+
+  void setClock(Instant now) {
+    jdbc.queryForList("SELECT setval('simulation.millis', ?)", now.toEpochMilli());
+  }
+
+  void empty() {
+    jdbc.execute(
+        "CALL simulation.restore('empty'); DELETE FROM simulation.faulty_handler; SELECT setval('simulation.uuids', 1), setval('simulation.started', 1)");
+  }
+
+  void backUp() {
+    jdbc.execute("CALL simulation.back_up('latest')");
+  }
+
+  /**
+   * @param isCopy whether its tables are new ones, as from a dump
+   */
+  void restore(boolean isCopy) {
+    jdbc.execute("CALL simulation.restore('latest')");
+    jdbc.update("UPDATE twinbox_database SET tables = 'of the old database' WHERE ?", isCopy);
+  }
+
+  /**
+   * @param wire null for a command
+   */
+  Connection connect(Wire wire) throws SQLException {
+    Deque<Session> idle = wire == null ? idleOfCommands : idleOfPods;
+    Session session = idle.poll();
+    if (session == null) {
+      Properties properties = Driver.parseURL(url, new Properties());
+      PGProperty.USER.set(properties, LocalPostgres.USER);
+      PGProperty.PASSWORD.set(properties, LocalPostgres.PASSWORD);
+      // A prepared statement would not see that a command's temporary table hides another.
+      PGProperty.PREPARE_THRESHOLD.set(properties, wire == null ? 0 : 5);
+      session = new Session(properties, idle);
+    }
+    session.wire = wire == null ? sql -> {} : wire;
+    return session;
+  }
+
+  private final class Session extends PgConnection {
+    private final Deque<Session> idle;
+
+    /** Null while it is idle. */
+    private volatile Wire wire;
+
+    Session(Properties properties, Deque<Session> idle) throws SQLException {
+      super(new HostSpec[] {new HostSpec("127.0.0.1", port)}, properties, url);
+      this.idle = idle;
+    }
+
+    @Override
+    public PreparedStatement prepareStatement(String sql) throws SQLException {
+      wire.send(sql);
+      return super.prepareStatement(sql);
+    }
+
+    @Override
+    public void commit() throws SQLException {
+      wire.send("COMMIT");
+      super.commit();
+    }
+
+    @Override
+    public void close() throws SQLException {
+      if (wire != null) {
+        wire = sql -> {};
+        if (!getAutoCommit()) {
+          rollback();
+          setAutoCommit(true);
+        }
+        setReadOnly(false);
+        execSQLUpdate("DISCARD TEMP; RESET ALL");
+        wire = null;
+        idle.push(this);
+      }
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.twinbox.simulation;
+
+import static io.twinbox.simulation.Operator.COMMIT;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.command.Shell;
+import io.twinbox.simulation.Model.Effect;
+import io.twinbox.simulation.Operator.Repair;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * How the operator follows the advice of the command failures, with the services' records at hand.
+ */
+final class Failures {
+
+  private static final Pattern SETTLE =
+      Pattern.compile("since (\\S+Z) .*(call-settle --made=FILE.*)");
+
+  private final World world;
+  private final Machines machines;
+  private final Operator operator;
+
+  Failures(World world, Operator operator) {
+    this.world = world;
+    this.machines = world.machines;
+    this.operator = operator;
+  }
+
+  /** Returns whether anything was failing or dead. */
+  boolean settle(int choice) {
+    return machines.consumers.stream().filter(consumer -> settle(consumer, choice)).count() > 0;
+  }
+
+  private boolean settle(Pod consumer, int choice) {
+    JsonNode groups = operator.look(consumer, "failures --json").json();
+    // call-settle takes all calls in doubt at once.
+    Map<String, Integer> inDoubt = new LinkedHashMap<>();
+    String doubtAdvice = null;
+    for (JsonNode group : groups) {
+      world.story.count(Kind.SETTLE_FAILURES);
+      String id = group.path("group").asText();
+      String advice = group.path("advice").asText();
+      if (group.path("part").asText().equals("outbox")) {
+        operator.repair(consumer, "outbox-replay --ids=" + id + COMMIT);
+      } else if (group.path("name").asText().equals(consumer.name)) {
+        for (String key :
+            operator
+                .look(consumer, "failure-group --json --group=" + id)
+                .json()
+                .findValuesAsText("key")) {
+          int order = world.stored(consumer, "true").get(key);
+          if (world.model.isDropped(consumer.name, order)) {
+            operator.run(consumer, "inbox-discard --ids=" + key + COMMIT);
+          } else if (advice.contains("call-settle")) {
+            doubtAdvice = advice;
+            inDoubt.put(key, order);
+          } else if (advice.startsWith("They have had no attempt")) {
+            String repair = isCopy(consumer, key, order) ? "inbox-discard" : "inbox-replay";
+            operator.run(consumer, repair + " --ids=" + key + COMMIT);
+          } else {
+            repair(consumer, key, order, group.path("repairs").asText(), choice);
+          }
+        }
+      }
+    }
+    if (doubtAdvice != null) {
+      settleDoubts(
+          consumer, inDoubt, SETTLE.matcher(doubtAdvice).results().findAny().orElseThrow());
+    }
+    return !groups.isEmpty();
+  }
+
+  /** Whether the order has taken effect under another id, or is about to. */
+  private boolean isCopy(Pod consumer, String key, int order) {
+    String table = consumer == machines.ledger ? "booking" : "payment";
+    Map<String, Integer> others =
+        world.stored(
+            consumer,
+            "(replay OR due_at IS DISTINCT FROM 'infinity' OR reason NOT LIKE '%no event_key%')");
+    others.remove(key);
+    return consumer != machines.mail
+        && (others.containsValue(order)
+            || !machines
+                .inbox
+                .jdbc
+                .queryForList("SELECT FROM %s WHERE order_id = ?".formatted(table), order)
+                .isEmpty());
+  }
+
+  /** Takes any of the offered repairs that fits what the service has done. */
+  private void repair(Pod consumer, String key, int order, String offered, int choice) {
+    List<Repair> fitting = new ArrayList<>();
+    for (String name : offered.split(", ")) {
+      String command = name + " --ids=" + key + COMMIT;
+      if (name.equals("inbox-replay") || name.equals("call-repeat")) {
+        fitting.add(new Repair(consumer, command, () -> true));
+      } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
+        fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
+      } else if (name.equals("call-answer") && done(consumer, order) > 0) {
+        String answer = "call-answer --answer=done --id=" + key + COMMIT;
+        fitting.add(new Repair(consumer, answer, () -> finishByHand(consumer, order)));
+      }
+    }
+    if (!fitting.isEmpty()) {
+      operator.follow(Run.pick(fitting, choice));
+    }
+  }
+
+  /**
+   * The provider exports its keys. Mails, and calls that these leave open, are found by content.
+   */
+  private void settleDoubts(Pod consumer, Map<String, Integer> calls, MatchResult advice) {
+    Instant since = Instant.parse(advice.group(1));
+    List<String> byKey =
+        world.services.done.stream()
+            .filter(done -> done.effect() == Effect.CHARGE && !done.at().isBefore(since))
+            .map(Services.Done::key)
+            .toList();
+    if (consumer == machines.billing && callSettle(consumer, advice.group(2), byKey)) {
+      return;
+    }
+    List<String> byContent =
+        calls.keySet().stream()
+            .filter(
+                key -> done(consumer, calls.get(key)) > 0 && finishByHand(consumer, calls.get(key)))
+            .toList();
+    if (consumer == machines.mail && callSettle(consumer, advice.group(2), byContent)) {
+      return;
+    }
+    calls.forEach(
+        (key, order) -> {
+          if (world.model.isForbidden(consumer.name, order)) {
+            callSettle(consumer, "call-settle --made=FILE --others=waive --ids=" + key, byContent);
+          }
+        });
+    callSettle(consumer, "call-settle --made=FILE --others=make-all", byContent);
+  }
+
+  private boolean callSettle(Pod consumer, String command, List<String> keys) {
+    Path file = machines.topics.resolve("export.csv");
+    try {
+      Files.write(file, keys.stream().map(key -> key + ",done").toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return operator.run(consumer, command.replace("FILE", Shell.quote(file)) + COMMIT).exitCode()
+        == 0;
+  }
+
+  private List<Effect> requests(Pod consumer) {
+    return Services.REQUESTS.stream().filter(r -> r.consumer.equals(consumer.name)).toList();
+  }
+
+  private int done(Pod consumer, int order) {
+    return requests(consumer).stream().mapToInt(r -> world.services.count(r, order)).sum();
+  }
+
+  /** The operator relies on Twinbox to remember a request that it has seen succeed. */
+  private boolean seemsNeverMade(Pod consumer, int order) {
+    boolean isConfirmed =
+        consumer == machines.mail && world.services.confirmedMails.contains(order);
+    return !world.model.isForbidden(consumer.name, order)
+        && done(consumer, order) == (isConfirmed ? 1 : 0);
+  }
+
+  private boolean finishByHand(Pod consumer, int order) {
+    if (world.model.isForbidden(consumer.name, order)) {
+      return false;
+    }
+    for (Effect request : requests(consumer)) {
+      if (world.services.count(request, order) == 0) {
+        world.story.tell("The operator makes the missing request by hand.");
+        world.services.carryOut(request, order, "by hand");
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,162 @@
+package io.twinbox.simulation;
+
+import static org.springframework.test.util.ReflectionTestUtils.getField;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.twinbox.local.LocalPostgres;
+import io.twinbox.local.bigquery.LocalBigQuery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.springframework.util.FileSystemUtils;
+
+/** What is started once for all seeds: PostgreSQL, BigQuery, the services' port and the pods. */
+final class Machines implements AutoCloseable {
+
+  private static final Path TOPICS = Path.of("src/test/resources/simulation/topics");
+
+  final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
+  final Database outbox;
+
+  /** The settings of every process and command. */
+  final Map<String, Object> environment = new HashMap<>();
+
+  /** Runs produce and dispatch for the topic orders. */
+  final Pod orders;
+
+  final Pod ledger;
+  final Pod billing;
+
+  /** Also dispatches the receipts, which the ledger emits in its database. */
+  final Pod mail;
+
+  final List<Pod> consumers;
+  final List<Pod> pods;
+
+  /** The consumers' database, which may be the outbox's. */
+  volatile Database inbox;
+
+  volatile HttpHandler services;
+
+  private final LocalPostgres postgres = LocalPostgres.startWithoutDurability();
+  private final Switchboard switchboard = new Switchboard();
+  final Path topics = Files.createTempDirectory("twinbox-simulation");
+  private final HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final Database second;
+  private boolean callIsEdited;
+
+  Machines() throws IOException, SQLException {
+    DriverManager.registerDriver(switchboard);
+    FileSystemUtils.copyRecursively(TOPICS, topics);
+    Database.createTemplate(postgres);
+    outbox = new Database(postgres, "outbox");
+    second = new Database(postgres, "inbox");
+    inbox = outbox;
+    http.createContext("/", request -> services.handle(request));
+    http.start();
+    String host = "127.0.0.1:" + http.getAddress().getPort();
+    environment.put("provider.url", "http://" + host);
+    // No pod has a client that would use it.
+    environment.put("pubsub.emulator.host", host);
+    environment.put("bigquery.emulator.host", bigQuery.url());
+    environment.put("google.cloud.project", "simulation");
+    environment.put("spring.datasource.username", LocalPostgres.USER);
+    environment.put("spring.datasource.password", LocalPostgres.PASSWORD);
+    orders = pod("orders", "produce,dispatch", () -> outbox);
+    ledger = pod("orders/ledger", "consume", () -> inbox);
+    billing = pod("orders/billing", "consume", () -> inbox);
+    mail = pod("receipts/mail", "consume,dispatch", () -> inbox);
+    consumers = List.of(ledger, billing, mail);
+    pods = List.of(orders, ledger, billing, mail);
+  }
+
+  private Pod pod(String folder, String routes, Supplier<Database> database) {
+    Map<String, Object> settings = new HashMap<>(environment);
+    settings.put("twinbox.routes", routes);
+    Path dir = topics.resolve(folder);
+    return new Pod(dir.getFileName().toString(), dir, database, settings);
+  }
+
+  /** Leaves nothing of the last seed. */
+  void reset(boolean twoDatabases) {
+    pods.forEach(Pod::stop);
+    inbox = twoDatabases ? second : outbox;
+    databases().forEach(Database::empty);
+    ((Map<?, ?>) getField(bigQuery, "tables")).clear();
+    ((Map<?, ?>) getField(getField(bigQuery, "api"), "jobs")).clear();
+    bigQuery.createTable("shop", "orders", read(TOPICS.resolve("orders/shop.orders.schema.json")));
+    configureTopic("twinbox.source", "shop");
+    configureTopic("twinbox.produce.from", "1970-01-01T00:00:00Z");
+    if (callIsEdited) {
+      editCall();
+    }
+  }
+
+  List<Database> databases() {
+    return hasTwoDatabases() ? List.of(outbox, inbox) : List.of(outbox);
+  }
+
+  /** Returns what a command that has both databases needs in order to use this one. */
+  String option(Database database) {
+    return !hasTwoDatabases()
+        ? ""
+        : database == outbox ? " --database=outbox" : " --database=inbox";
+  }
+
+  boolean hasTwoDatabases() {
+    return inbox != outbox;
+  }
+
+  /** Changes the topic.properties of orders. */
+  void configureTopic(String setting, Object value) {
+    orders.settings.put(setting, value.toString());
+    edit(
+        orders.folder.resolve("topic.properties"),
+        text -> text.replaceAll("(?m)^" + setting + "=.*\n", "") + setting + "=" + value + "\n");
+  }
+
+  /** Deploys billing with another suffix of its idempotency key, or with the first one again. */
+  void editCall() {
+    callIsEdited = !callIsEdited;
+    edit(
+        billing.folder.resolve("call.camel.yaml"),
+        text -> text.replaceFirst("Key}/\\w+", callIsEdited ? "Key}/edited" : "Key}/charge"));
+    billing.reload();
+  }
+
+  private static void edit(Path file, UnaryOperator<String> change) {
+    try {
+      Files.writeString(file, change.apply(read(file)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException, SQLException {
+    pods.forEach(Pod::close);
+    http.stop(0);
+    bigQuery.close();
+    postgres.close();
+    DriverManager.deregisterDriver(switchboard);
+    FileSystemUtils.deleteRecursively(topics);
+  }
+}

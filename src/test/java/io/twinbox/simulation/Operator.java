@@ -1,0 +1,187 @@
+package io.twinbox.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.simulation.Terminal.Result;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Reads overview, failures and reconcile, and runs the repairs that they name. What a repair claims
+ * about a service is true when it is run, however late that is.
+ */
+final class Operator {
+
+  static final String COMMIT = " --reason=simulation --yes";
+
+  /**
+   * @param isTrue looks at the service, just before the command is run
+   */
+  record Repair(Pod where, String command, BooleanSupplier isTrue) {}
+
+  boolean putsOff;
+
+  private final World world;
+  private final Machines machines;
+  private final Terminal terminal;
+  private final List<Repair> notebook = new ArrayList<>();
+
+  Operator(World world, Terminal terminal) {
+    this.world = world;
+    this.machines = world.machines;
+    this.terminal = terminal;
+  }
+
+  Result look(Pod where, String command) {
+    world.tick();
+    return terminal.run(where, command, world.now());
+  }
+
+  /** Runs a command that is meant to change something. */
+  Result run(Pod where, String command) {
+    long before = changes();
+    String shown =
+        command
+            .replaceFirst("TWINBOX_TOPIC_DIR=\\S+ ", "")
+            .replace("java -jar twinbox.jar ", "")
+            .replaceAll(" --(reason=\\S+|made=\\S+|yes|json)", "");
+    Result result = look(where, command);
+    boolean hadEffect = changes() != before;
+    machines.pods.forEach(pod -> pod.heartbeatIsDue = true);
+    String error = result.err().lines().reduce(result.out(), (first, last) -> last).strip();
+    world.story.tell(
+        "The operator runs `%s` for %s.%s",
+        shown,
+        where.name,
+        hadEffect ? "" : result.exitCode() == 0 ? " It changes nothing." : " It fails: " + error);
+    if (hadEffect) {
+      world.story.count(shown.replaceFirst("^\\w+=\\S+ ", "").split(" ")[0]);
+    }
+    return result;
+  }
+
+  private long changes() {
+    String sql =
+        "SELECT (SELECT count(*) FROM twinbox_audit) + (SELECT count(*) FROM pubsub_outbox)";
+    return machines.databases().stream()
+        .mapToLong(d -> d.jdbc.queryForObject(sql, Long.class))
+        .sum();
+  }
+
+  /** Runs a repair, unless it is put off. It may be run again at any time. */
+  void repair(Pod where, String command) {
+    follow(new Repair(where, command, () -> true));
+  }
+
+  void follow(Repair repair) {
+    notebook.add(repair);
+    if (putsOff) {
+      world.story.count(Kind.PUT_OFF);
+    } else if (repair.isTrue.getAsBoolean()) {
+      run(repair.where, repair.command);
+    }
+  }
+
+  void runOldRepair(int choice) {
+    putsOff = false;
+    if (!notebook.isEmpty()) {
+      Repair repair = Run.pick(notebook, choice);
+      if (repair.isTrue.getAsBoolean()) {
+        run(repair.where, repair.command);
+        world.story.count(Kind.RUN_OLD_REPAIR);
+      }
+    }
+  }
+
+  void replayAll(Pod consumer) {
+    if (consumer.isRunning()) {
+      world.story.count(Kind.REPLAY_ALL);
+      repair(consumer, "inbox-replay" + COMMIT);
+    }
+  }
+
+  void pause(int choice) {
+    Pod pod = Run.pick(machines.pods, choice);
+    String part = pod != machines.orders ? "consume" : choice / 4 % 2 == 0 ? "dispatch" : "produce";
+    if (pod.isRunning()) {
+      run(pod, "pause --part=" + part + COMMIT);
+      world.story.count(Kind.PAUSE);
+    }
+  }
+
+  /** Ends the pauses that overview shows, whatever their reason. */
+  void resume(List<Pod> except) {
+    for (Pod pod : machines.pods) {
+      for (JsonNode row : look(pod, "overview --json").json()) {
+        String part =
+            switch (row.path("step").asText()) {
+              case "BigQuery" -> "produce";
+              case "outbox" -> "dispatch";
+              default -> "consume";
+            };
+        if (row.path("state").asText().equals("paused")
+            && row.path("name").asText().equals(pod.name)
+            && !except.contains(pod)) {
+          world.story.count(Kind.RESUME);
+          run(pod, "resume --part=" + part + COMMIT);
+        }
+      }
+    }
+  }
+
+  /** As the nightly job or a person does, for the topic and its consumers or for one consumer. */
+  void reconcile(int choice) {
+    Pod pod =
+        Run.pick(
+            List.of(
+                machines.ledger, machines.orders, machines.ledger, machines.billing, machines.mail),
+            choice);
+    if (pod.isRunning()) {
+      reconcile(pod, choice / 4 % 2 == 0 ? "" : " --from=" + World.START.minus(Duration.ofDays(3)));
+    }
+  }
+
+  /** Returns whether a repair has changed something. */
+  boolean reconcileEverything() {
+    long before = changes();
+    for (Pod pod : machines.pods) {
+      reconcile(pod, " --from=" + World.START.minus(Duration.ofDays(3)));
+    }
+    return changes() != before;
+  }
+
+  private void reconcile(Pod pod, String span) {
+    // A FOLDER has only one database.
+    boolean alone = machines.hasTwoDatabases() && pod != machines.mail;
+    String from = span.isEmpty() && alone ? " --from=2026-02-01" : span;
+    Result result = look(pod, "reconcile --json" + from + (alone ? "" : " " + pod.folder));
+    world.story.count(Kind.RECONCILE);
+    world.story.tell("The operator runs `reconcile%s` for %s.", from, pod.name);
+    machines.inbox.jdbc.query(
+        "SELECT result, since, until FROM reconcile_result WHERE checked_at = now()",
+        row -> {
+          Instant since = row.getTimestamp("since").toInstant();
+          Instant until = row.getTimestamp("until").toInstant();
+          world.story.count(row.getString("result"));
+          world.story.tell(
+              "  It says `%s` from %s until %s.", row.getString("result"), since, until);
+          world.model.checkVerdict(
+              row.getString("result"), since, until, from.isEmpty(), this::onlyWaits);
+        });
+    for (JsonNode printed : result.json().findValues("repair")) {
+      if (printed.isTextual()) {
+        String command = printed.asText();
+        repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
+      }
+    }
+  }
+
+  /** Whether the order is in the ledger's subscription, and nothing is wrong with the ledger. */
+  private boolean onlyWaits(int order) {
+    return world.broker.backlog(machines.ledger).stream().anyMatch(m -> Broker.orderIn(m) == order)
+        && world.stored(machines.ledger, "true").isEmpty()
+        && !world.model.isExcused("ledger", order);
+  }
+}

@@ -1,0 +1,314 @@
+package io.twinbox.simulation;
+
+import static org.springframework.test.util.ReflectionTestUtils.getField;
+import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
+import static org.springframework.test.util.ReflectionTestUtils.setField;
+
+import com.google.pubsub.v1.PubsubMessage;
+import com.zaxxer.hikari.HikariDataSource;
+import io.twinbox.TwinboxApplication;
+import io.twinbox.consume.ManualWorkers;
+import io.twinbox.database.Pause;
+import io.twinbox.database.RestoreCheck;
+import io.twinbox.handler.RouteLoader;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Endpoint;
+import org.apache.camel.Exchange;
+import org.apache.camel.Processor;
+import org.apache.camel.Producer;
+import org.apache.camel.ProducerTemplate;
+import org.apache.camel.RuntimeCamelException;
+import org.apache.camel.support.DefaultComponent;
+import org.apache.camel.support.DefaultConsumer;
+import org.apache.camel.support.DefaultEndpoint;
+import org.apache.camel.support.DefaultProducer;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A process of Twinbox with its real routes. It has no timers and no Pub/Sub client, so it works
+ * only when a step tells it to. A crash cuts it off from its database until that step has ended.
+ */
+final class Pod implements AutoCloseable {
+
+  final String name;
+  final Path folder;
+
+  /** Settings that may change between two starts. */
+  final Map<String, Object> settings = new ConcurrentHashMap<>();
+
+  /** Sees the statements of steps, and may call {@link #crash}. */
+  volatile Database.Wire wire = sql -> {};
+
+  /** Publishes claimed events, and returns the parameters of settle.sql. */
+  volatile Function<List<?>, Map<String, Object>> publisher;
+
+  /** Set when time has passed or a command has run. */
+  boolean heartbeatIsDue;
+
+  private final ConfigurableApplicationContext beans;
+  private final CamelContext camel;
+  private final ManualWorkers workers;
+  private boolean running;
+  private volatile boolean working;
+  private volatile boolean crashed;
+
+  Pod(String name, Path folder, Supplier<Database> database, Map<String, Object> environment) {
+    this.name = name;
+    this.folder = folder;
+    Map<String, Object> all = new HashMap<>(environment);
+    all.put("twinbox.topic-dir", folder);
+    all.put("spring.datasource.url", database.get().url);
+    all.put(
+        "spring.datasource.hikari.jdbc-url",
+        Switchboard.add(name, () -> database.get().connect(this::send)));
+    all.put("spring.datasource.driver-class-name", Switchboard.class.getName());
+    all.put("spring.datasource.hikari.minimum-idle", 0);
+    all.put("spring.jmx.enabled", false);
+    all.put("camel.main.run-controller", false);
+    all.put("camel.main.jmx-enabled", false);
+    all.put("logging.level.root", System.getProperty("log", "OFF"));
+    all.put("twinbox.produce.interval", "1h");
+    beans =
+        new SpringApplicationBuilder(TwinboxApplication.class)
+            .web(WebApplicationType.NONE)
+            .registerShutdownHook(false)
+            .initializers((GenericApplicationContext context) -> takeOver(context))
+            .run(all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));
+    camel = beans.getBean(CamelContext.class);
+    beans
+        .getBeanProvider(ScheduledAnnotationBeanPostProcessor.class)
+        .forEach(ScheduledAnnotationBeanPostProcessor::destroy);
+    for (Pause pause : pauses()) {
+      ((ExecutorService) getField(pause, "thread")).shutdown();
+      setField(pause, "clock", (LongSupplier) () -> 0);
+    }
+    workers = camel.getRoute("consume") == null ? null : new ManualWorkers(beans, () -> !crashed);
+  }
+
+  private void takeOver(GenericApplicationContext context) {
+    context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("pod", settings));
+    // It refuses a server without fsync. This one never crashes, and is much faster without.
+    context.addBeanFactoryPostProcessor(
+        factory -> {
+          if (context.containsBeanDefinition("databaseCheck")) {
+            context.removeBeanDefinition("databaseCheck");
+          }
+        });
+    context.registerBean("scheduler-component", Manual.class, Manual::new);
+    context
+        .getBeanFactory()
+        .addBeanPostProcessor(
+            new BeanPostProcessor() {
+              @Override
+              public Object postProcessAfterInitialization(Object bean, String beanName) {
+                return beanName.equals("google-pubsub-component") ? new Manual() : bean;
+              }
+            });
+  }
+
+  private Iterable<Pause> pauses() {
+    return beans.getBeansOfType(Pause.class).values();
+  }
+
+  boolean isRunning() {
+    return running;
+  }
+
+  /** Starts as a new process does, and throws if it refuses to. */
+  void start() {
+    running = false;
+    crashed = false;
+    RestoreCheck memory = beans.getBean(RestoreCheck.class);
+    invokeMethod(memory, "forget");
+    pauses().forEach(pause -> setField(pause, "id", UUID.randomUUID()));
+    reconnect();
+    beans
+        .getBeanFactory()
+        .createBean(ClassUtils.resolveClassName("io.twinbox.database.NameCheck", null));
+    running = true;
+    heartbeat();
+  }
+
+  void reconnect() {
+    beans.getBean(HikariDataSource.class).getHikariPoolMXBean().softEvictConnections();
+  }
+
+  void stop() {
+    running = false;
+  }
+
+  void crash() {
+    crashed = true;
+  }
+
+  /** Does what the timers of a running process do. */
+  void heartbeat() {
+    if (running) {
+      for (Pause pause : pauses()) {
+        pause.refresh();
+        if (!pause.allowsWork()) {
+          // The second report confirms the pause.
+          pause.refresh();
+        }
+      }
+      if (workers != null) {
+        Object lease = beans.getBean("consumerNameLease");
+        invokeMethod(lease, "renew");
+      }
+      heartbeatIsDue = false;
+    }
+  }
+
+  /** Loads the consumer's folder again. */
+  void reload() {
+    invokeMethod(beans.getBean(RouteLoader.class), "loadConsumer", camel);
+  }
+
+  /** Runs a route of produce. */
+  boolean produce(String route) {
+    return work(
+        "produce",
+        () ->
+            beans
+                    .getBean(ProducerTemplate.class)
+                    .send("direct:" + route, exchange -> {})
+                    .getException()
+                == null);
+  }
+
+  void dispatch() {
+    work("dispatch", () -> poll("dispatch"));
+    work("dispatch", () -> poll("dispatch-ordered"));
+  }
+
+  /** Returns whether the message was acknowledged. */
+  boolean deliver(PubsubMessage message) {
+    return work("consume", () -> workers.deliver(message, fill -> run("consume", fill)));
+  }
+
+  /** Returns whether a stored message was due. */
+  boolean attemptStored() {
+    return work("consume", () -> workers.attemptStored(() -> poll("replay")));
+  }
+
+  void wake() {
+    work("consume", () -> poll("wake"));
+  }
+
+  private boolean work(String part, BooleanSupplier work) {
+    // produce is a job, which runs even while the other processes are stopped.
+    if (!running && !part.equals("produce")) {
+      return false;
+    }
+    Pause pause = beans.getBean(part + "Pause", Pause.class);
+    if (part.equals("produce")) {
+      pause.refresh();
+    } else if (heartbeatIsDue) {
+      heartbeat();
+    }
+    if (!pause.tryBegin()) {
+      return false;
+    }
+    working = true;
+    try {
+      return work.getAsBoolean();
+    } finally {
+      working = false;
+      pause.end();
+      if (crashed && running) {
+        start();
+      }
+      crashed = false;
+    }
+  }
+
+  private boolean poll(String route) {
+    try {
+      run(route, exchange -> {});
+    } catch (RuntimeException e) {
+      if (!crashed) {
+        throw e;
+      }
+    }
+    return true;
+  }
+
+  private void run(String route, Consumer<Exchange> fill) {
+    org.apache.camel.Consumer from = camel.getRoute(route).getConsumer();
+    Exchange exchange = from.createExchange(true);
+    fill.accept(exchange);
+    try {
+      from.getProcessor().process(exchange);
+    } catch (Exception e) {
+      exchange.setException(e);
+    }
+    if (exchange.getException() != null) {
+      throw RuntimeCamelException.wrapRuntimeCamelException(exchange.getException());
+    }
+  }
+
+  /** The database rolls back the transaction of a process that has died. */
+  private void send(String sql) throws SQLException {
+    if (working && !sql.startsWith("ROLLBACK")) {
+      if (crashed) {
+        throw died();
+      }
+      wire.send(sql);
+    }
+  }
+
+  static SQLException died() {
+    return new SQLException("The process has died", "XX000");
+  }
+
+  @Override
+  public void close() {
+    beans.close();
+  }
+
+  /** Stands for the scheduler and for Pub/Sub. Its consumers start nothing by themselves. */
+  private final class Manual extends DefaultComponent {
+    @Override
+    protected Endpoint createEndpoint(String uri, String path, Map<String, Object> options) {
+      options.clear();
+      return new DefaultEndpoint(uri, this) {
+        @Override
+        public org.apache.camel.Consumer createConsumer(Processor route) {
+          return new DefaultConsumer(this, route);
+        }
+
+        @Override
+        public Producer createProducer() {
+          return new DefaultProducer(this) {
+            @Override
+            public void process(Exchange exchange) {
+              exchange
+                  .getMessage()
+                  .setBody(publisher.apply(exchange.getMessage().getBody(List.class)));
+            }
+          };
+        }
+      };
+    }
+  }
+}

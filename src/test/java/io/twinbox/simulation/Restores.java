@@ -1,0 +1,218 @@
+package io.twinbox.simulation;
+
+import static io.twinbox.simulation.Operator.COMMIT;
+
+import io.twinbox.simulation.Model.Order;
+import io.twinbox.simulation.Model.Origin;
+import io.twinbox.simulation.Terminal.Result;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Backups, and the steps of docs/restore.md. Anything else may happen between two of them. */
+final class Restores {
+
+  private enum Way {
+    COPY,
+    SNAPSHOT,
+    /** Nothing notices it, so the operator takes all steps before the pods start. */
+    SNAPSHOT_WITHOUT_PODS
+  }
+
+  private enum Task {
+    EMIT_AGAIN,
+    PRODUCE,
+    REPEAT_REPAIRS,
+    END_HOLD,
+    REPEAT_HISTORY,
+    RUN_PRINTED_COMMANDS,
+    DISCARD_AGAIN
+  }
+
+  private static final List<Task> FORGETTABLE =
+      List.copyOf(EnumSet.complementOf(EnumSet.of(Task.DISCARD_AGAIN)));
+
+  private static final Pattern PRINTED = Pattern.compile("events of (\\w+):\\R +(.*)\\R +(.*)");
+
+  private final World world;
+  private final Machines machines;
+  private final Operator operator;
+  private final Changes changes;
+  private final Deque<Task> tasks = new ArrayDeque<>();
+  private Instant backup;
+  private Task forgotten;
+  private List<Order> lost;
+  private List<String> restoreOptions;
+  private String printed;
+
+  Restores(World world, Operator operator, Changes changes) {
+    this.world = world;
+    this.machines = world.machines;
+    this.operator = operator;
+    this.changes = changes;
+  }
+
+  void backUp() {
+    finish();
+    world.tick();
+    backup = world.now();
+    machines.databases().forEach(Database::backUp);
+    changes.sinceBackup.clear();
+    changes.history = null;
+    world.story.tell(Kind.BACK_UP, "A backup is taken at %s.", backup);
+  }
+
+  /** A backup from before a rename is of no use. See the limits in docs/guarantees.md. */
+  void dropBackup() {
+    finish();
+    backup = null;
+  }
+
+  void restore(int choice) {
+    if (backup == null) {
+      return;
+    }
+    List<Database> restored =
+        Run.pick(
+            List.of(machines.databases(), List.of(machines.inbox), List.of(machines.outbox)),
+            choice);
+    Way way =
+        Run.pick(List.of(Way.COPY, Way.SNAPSHOT, Way.COPY, Way.SNAPSHOT_WITHOUT_PODS), choice / 3);
+    int omission = choice / 12 % 12 - 1;
+    forgotten = omission >= 0 && omission < FORGETTABLE.size() ? FORGETTABLE.get(omission) : null;
+    List<Pod> running = machines.pods.stream().filter(Pod::isRunning).toList();
+    world.pass(Duration.ofSeconds(10));
+    running.forEach(Pod::heartbeat);
+    if (way == Way.SNAPSHOT_WITHOUT_PODS) {
+      running.forEach(Pod::stop);
+    }
+    world.pass(Duration.ofMinutes(2));
+    restored.forEach(database -> database.restore(way == Way.COPY));
+    world.story.tell(
+        Kind.RESTORE,
+        "%s restored from a %s.",
+        restored.size() == machines.databases().size()
+            ? "Everything is"
+            : restored.contains(machines.inbox) ? "The inbox is" : "The outbox is",
+        way == Way.COPY
+            ? "dump"
+            : way == Way.SNAPSHOT ? "snapshot" : "snapshot, while no pod runs");
+    world.services.confirmedMails.clear();
+    world.produceIsDue = true;
+    world.tick();
+    running.forEach(Pod::reconnect);
+    machines.pods.forEach(Pod::heartbeat);
+    world.check();
+    lost =
+        world.model.orders.stream()
+            .filter(order -> order.origin() != Origin.QUERY && order.at().isAfter(backup))
+            .filter(order -> restored.contains(machines.outbox))
+            .toList();
+    restoreOptions =
+        way != Way.SNAPSHOT_WITHOUT_PODS
+            ? List.of("")
+            : restored.stream()
+                .map(database -> " --backup=" + backup + machines.option(database))
+                .toList();
+    backup = null;
+    printed = "";
+    tasks.addAll(List.of(Task.values()));
+    if (way == Way.SNAPSHOT_WITHOUT_PODS) {
+      forgotten = forgotten == Task.END_HOLD ? null : forgotten;
+      finish();
+      running.forEach(Pod::start);
+    } else if (choice / 144 < 2) {
+      finish();
+    }
+  }
+
+  void finish() {
+    while (!tasks.isEmpty()) {
+      takeNextStep();
+    }
+  }
+
+  void takeNextStep() {
+    Task task = tasks.poll();
+    if (task == null) {
+      return;
+    }
+    world.story.count(Kind.GO_ON_RESTORING);
+    if (task == forgotten) {
+      forget(task);
+      return;
+    }
+    switch (task) {
+      case EMIT_AGAIN ->
+          lost.stream().filter(o -> !changes.erased.contains(o.number())).forEach(this::emitAgain);
+      case PRODUCE -> world.produce();
+      case REPEAT_REPAIRS -> changes.repeatDuringHold();
+      case END_HOLD -> restoreOptions.forEach(this::endHold);
+      case REPEAT_HISTORY -> {
+        if (changes.history != null && printed.contains("events of billing:")) {
+          machines.billing.heartbeat();
+          operator.run(machines.billing, changes.history);
+        }
+      }
+      case RUN_PRINTED_COMMANDS ->
+          PRINTED
+              .matcher(printed)
+              .results()
+              .forEach(
+                  commands -> {
+                    Pod consumer = world.consumer(commands.group(1));
+                    consumer.heartbeat();
+                    // Without this, a command only works in the consumer's own folder.
+                    Pod where =
+                        commands.group(2).startsWith("TWINBOX_CONSUMER=")
+                            ? machines.ledger
+                            : consumer;
+                    operator.run(where, commands.group(2));
+                    changes.discardAgain(consumer);
+                    operator.run(where, commands.group(3));
+                  });
+      case DISCARD_AGAIN -> changes.repeatAfterHold();
+    }
+    world.check();
+  }
+
+  /** Work must then stop, unless docs/guarantees.md lists the step among its limits. */
+  private void forget(Task task) {
+    world.story.count("forget " + task);
+    world.story.tell("The operator forgets the step %s.", task);
+    if (task == Task.EMIT_AGAIN) {
+      lost.forEach(o -> machines.consumers.forEach(c -> world.model.excuse(c.name, o.number())));
+    } else if (task == Task.REPEAT_REPAIRS) {
+      changes.forgetRepairs();
+    } else if (task == Task.END_HOLD) {
+      // overview shows the hold, and the operator remembers.
+      world.flow();
+      forgotten = null;
+      tasks.addFirst(task);
+    }
+  }
+
+  private void emitAgain(Order order) {
+    world.story.tell("The service emits order %d again.", order.number());
+    world.emit(order);
+  }
+
+  private void endHold(String options) {
+    for (int attempt = 0; attempt < 5; attempt++) {
+      world.tick();
+      machines.pods.forEach(Pod::heartbeat);
+      Result result = operator.run(machines.ledger, "restore" + options + COMMIT);
+      if (result.exitCode() == 0) {
+        printed += result.out();
+        return;
+      }
+      // The only refusal that is to be expected asks for this.
+      world.produce();
+    }
+    throw new Model.Violation("Endless hold", "restore keeps failing");
+  }
+}

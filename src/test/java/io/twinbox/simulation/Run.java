@@ -1,0 +1,179 @@
+package io.twinbox.simulation;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import io.twinbox.simulation.Model.Origin;
+import io.twinbox.simulation.Model.Violation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Takes steps in a new world. Then the faults end, and everything must come right. */
+final class Run {
+
+  /** A message can need one for each repair, and hold back others. */
+  private static final int MAX_ROUNDS = 12;
+
+  private final Machines machines;
+  private final World world;
+  private final Operator operator;
+  private final Failures failures;
+  private final Changes changes;
+  private final Restores restores;
+
+  final List<Step> steps;
+
+  /** Null if all rules have held. */
+  final Violation violation;
+
+  Run(Machines machines, Terminal terminal, List<Step> steps) {
+    this.machines = machines;
+    this.steps = steps;
+    world = new World(machines, steps.stream().map(Step::kind).collect(toSet()));
+    operator = new Operator(world, terminal);
+    failures = new Failures(world, operator);
+    changes = new Changes(world, operator);
+    restores = new Restores(world, operator, changes);
+    violation = takeAll();
+  }
+
+  Story story() {
+    return world.story;
+  }
+
+  @Override
+  public String toString() {
+    String all = steps.stream().map(Step::toString).collect(joining(" "));
+    return "%s%nSteps: %s%n%s"
+        .formatted(violation == null ? "All rules hold" : violation.getMessage(), all, world.story);
+  }
+
+  private Violation takeAll() {
+    try {
+      for (Step step : steps) {
+        take(step.kind(), step.choice());
+        world.check();
+      }
+      finish();
+      return null;
+    } catch (Violation e) {
+      return e;
+    } catch (RuntimeException e) {
+      Violation failure = new Violation("Exception", e.toString());
+      failure.initCause(e);
+      return failure;
+    }
+  }
+
+  private void take(Kind kind, int choice) {
+    Pod consumer = pick(machines.consumers, choice);
+    switch (kind) {
+      case TWO_DATABASES, TAKEOVER -> {}
+      case ROW -> place(kind, Origin.QUERY, Duration.ZERO, choice);
+      case LATE_ROW ->
+          place(kind, Origin.QUERY, Duration.ofMinutes(choice / 3 % 2 == 0 ? 180 : 30), choice);
+      case EVENT -> place(kind, Origin.SERVICE, Duration.ZERO, choice);
+      case EVENT_WITHOUT_KEY -> place(kind, Origin.SERVICE_WITHOUT_KEY, Duration.ZERO, choice);
+      case PRODUCE -> world.produce();
+      case PUBLISH -> world.publish(choice % 3 < 2 ? machines.orders : machines.mail);
+      case DELIVER -> world.deliver(consumer, choice / 3);
+      case ATTEMPT_STORED -> world.attemptStored(consumer);
+      case FLOW -> {
+        world.story.count(kind);
+        world.flow();
+      }
+      case MINUTES_PASS -> pass(kind, Duration.ofMinutes(pick(List.of(20, 2, 130), choice)));
+      case DAYS_PASS -> pass(kind, Duration.ofHours(pick(List.of(25, 12, 72, 192), choice)));
+      case DELIVER_AGAIN -> world.broker.loseLastAcknowledgement(consumer);
+      case PUBSUB_REJECTS -> world.broker.rejectsNext = true;
+      case TOO_MANY_REQUESTS,
+          BAD_REQUEST,
+          FAIL_BEFORE_ACTING,
+          FAIL_AFTER_ACTING,
+          CRASH_BEFORE_REQUEST,
+          CRASH_AFTER_REQUEST ->
+          world.services.arm(pick(Services.REQUESTS, choice % 4), kind);
+      case CRASH_BEFORE_COMMIT, CRASH_AFTER_COMMIT, CRASH_ANYWHERE ->
+          world.armCrash(pick(machines.pods, choice), kind, choice / 4 % 6);
+      case BREAK_HANDLER -> world.breakHandler(consumer);
+      case FIX_HANDLERS -> world.fixHandlers();
+      case EDIT_CALL -> changes.editCall();
+      case SETTLE_FAILURES -> failures.settle(choice);
+      case RECONCILE -> {
+        // Only rows that are older than the lookback get a verdict.
+        if (choice / 8 % 3 < 2) {
+          pass(Kind.MINUTES_PASS, Duration.ofMinutes(130));
+          world.produce();
+        }
+        operator.reconcile(choice);
+      }
+      case REPLAY_ALL -> operator.replayAll(consumer);
+      case PUT_OFF -> operator.putsOff = true;
+      case RUN_OLD_REPAIR -> operator.runOldRepair(choice);
+      case PAUSE -> operator.pause(choice);
+      case RESUME -> operator.resume(changes.pausedForDiscards);
+      case DISCARD -> changes.discard(choice);
+      case ERASE -> changes.erase(choice);
+      case REPUBLISH -> changes.republish(choice);
+      case RENAME_SOURCE -> {
+        restores.dropBackup();
+        changes.renameSource();
+      }
+      case ADD_BILLING -> {
+        restores.finish();
+        changes.addBilling(choice);
+      }
+      case ADD_LEDGER -> changes.addLedger();
+      case GO_ON_RESTORING -> restores.takeNextStep();
+      case BACK_UP -> restores.backUp();
+      case RESTORE -> restores.restore(choice);
+    }
+  }
+
+  static <T> T pick(List<T> alternatives, int choice) {
+    return alternatives.get(choice % alternatives.size());
+  }
+
+  private void place(Kind kind, Origin origin, Duration delay, int choice) {
+    world.tick();
+    Instant at = world.now().minus(delay);
+    world.place(origin, at.isBefore(world.earliestRow) ? world.now() : at, choice);
+    world.story.count(kind);
+  }
+
+  private void pass(Kind kind, Duration time) {
+    world.pass(time);
+    world.produceIsDue |= world.model.orders.stream().anyMatch(o -> o.origin() == Origin.QUERY);
+    world.story.tell(kind, "Time passes until %s.", world.now());
+  }
+
+  private void finish() {
+    world.story.tell("The faults end.");
+    world.endFaults();
+    operator.putsOff = false;
+    restores.finish();
+    operator.resume(List.of());
+    int fruitless = 0;
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      world.pass(Duration.ofMinutes(20));
+      machines.consumers.forEach(Pod::wake);
+      world.flow();
+      world.check();
+      boolean foundFailures = failures.settle(round);
+      if (!foundFailures && world.model.firstMissing().isEmpty()) {
+        return;
+      }
+      if (!foundFailures) {
+        world.produce();
+        if (!operator.reconcileEverything() && ++fruitless == 2) {
+          break;
+        }
+      }
+    }
+    throw world
+        .model
+        .firstMissing()
+        .orElse(new Violation("Endless failures", "no repair ends them"));
+  }
+}

@@ -1,0 +1,107 @@
+package io.twinbox.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.twinbox.local.bigquery.LocalBigQuery;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * An operator who does what Twinbox says never moves money wrongly, whatever else happens. {@code
+ * -Dseeds=1-50} chooses the seeds. A failure prints its fewest steps, which make a named test.
+ */
+class SimulationTest {
+
+  private static Machines machines;
+  private static Terminal terminal;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assumeTrue(LocalBigQuery.MISSING == null, LocalBigQuery.MISSING);
+    machines = new Machines();
+    terminal = new Terminal(machines);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (machines != null) {
+      machines.close();
+    }
+  }
+
+  @Test
+  void eachOrderTakesEffectOnce() {
+    String[] seeds = System.getProperty("seeds", "1-4").split("-");
+    runSeeds(Long.parseLong(seeds[0]), Long.parseLong(seeds[seeds.length - 1]));
+  }
+
+  @Test
+  @Tag("slow")
+  void eachKindOfStepAndRepairMeetsOthers() {
+    Map<String, Integer> effects = runSeeds(1, 5);
+
+    assertThat(effects).containsKeys("restore", "call-settle", "inbox-history");
+  }
+
+  @Test
+  void aSeedTellsTheSameStoryTwice() {
+    List<Step> steps = Step.ofSeed(5);
+
+    assertThat(run(steps).story()).hasToString(run(steps).story().toString());
+  }
+
+  @Test
+  void reconcilePrintsNoReplayOfAnEventThatHasComeBackUnderAnotherId() {
+    assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW RECONCILE:20");
+  }
+
+  @Test
+  void aReplayOfAllDeadLettersLeavesOutSuchAnEvent() {
+    assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW REPLAY_ALL");
+  }
+
+  @Test
+  void aReplayOfAllDeadLettersRepeatsNoCallWhoseNewKeyARestoreHasLost() {
+    assertHolds(
+        "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
+  }
+
+  /** Returns how often each kind of step and repair had an effect. */
+  private static Map<String, Integer> runSeeds(long first, long last) {
+    Map<String, Integer> effects = new TreeMap<>();
+    long start = System.nanoTime();
+    long taken = 0;
+    for (long seed = first; seed <= last; seed++) {
+      List<Step> steps = Step.ofSeed(seed);
+      Run run = run(steps);
+      if (run.violation != null) {
+        System.out.printf(
+            "Seed %d fails, and is being shrunk. %s%n", seed, run.violation.getMessage());
+        fail(
+            "Seed " + seed + " fails. " + Shrinker.shrink(run, SimulationTest::run), run.violation);
+      }
+      taken += steps.size();
+      run.story().effects.forEach((kind, count) -> effects.merge(kind, count, Integer::sum));
+    }
+    System.out.printf(
+        "%,d steps, %.0f a second. Effects: %s%n",
+        taken, taken * 1e9 / (System.nanoTime() - start), effects);
+    return effects;
+  }
+
+  private static void assertHolds(String steps) {
+    Run run = run(Step.parse(steps));
+    assertThat(run.violation).as("%s", run).isNull();
+  }
+
+  private static Run run(List<Step> steps) {
+    return new Run(machines, terminal, steps);
+  }
+}

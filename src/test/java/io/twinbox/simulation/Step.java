@@ -1,0 +1,56 @@
+package io.twinbox.simulation;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * @param choice decides whatever the kind leaves open, such as which consumer
+ */
+record Step(Kind kind, int choice) {
+
+  private static final int STEPS = 40;
+
+  /** Divisible by most numbers of alternatives. */
+  private static final int CHOICES = 720;
+
+  /** Turns on only some kinds, so that rare combinations come up. */
+  static List<Step> ofSeed(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Kind> orders = Stream.of(Kind.values()).filter(k -> k.use == Kind.Use.ORDER).toList();
+    Kind certain = orders.get(random.nextInt(orders.size()));
+    List<Kind> urn = new ArrayList<>();
+    List<Kind> once = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      if (kind.use == Kind.Use.ALWAYS || kind == certain || random.nextInt(5) < 2) {
+        (kind.use == Kind.Use.ONCE ? once : urn).addAll(Collections.nCopies(kind.weight, kind));
+      }
+    }
+    List<Step> steps = new ArrayList<>();
+    while (steps.size() < STEPS) {
+      steps.add(new Step(urn.get(random.nextInt(urn.size())), random.nextInt(CHOICES)));
+    }
+    once.forEach(kind -> steps.add(random.nextInt(STEPS), new Step(kind, random.nextInt(CHOICES))));
+    for (int restores = random.nextInt(-2, 3); restores > 0; restores--) {
+      int backup = random.nextInt(STEPS * 2 / 3);
+      steps.add(random.nextInt(backup, STEPS), new Step(Kind.RESTORE, random.nextInt(CHOICES)));
+      steps.add(backup, new Step(Kind.BACK_UP, 0));
+    }
+    return steps;
+  }
+
+  /** Reads steps as a failure prints them, such as {@code ROW DELIVER:2}. */
+  static List<Step> parse(String text) {
+    return Stream.of(text.strip().split("\\s+"))
+        .map(word -> (word + ":0").split(":"))
+        .map(parts -> new Step(Kind.valueOf(parts[0]), Integer.parseInt(parts[1])))
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return choice == 0 ? kind.name() : kind + ":" + choice;
+  }
+}

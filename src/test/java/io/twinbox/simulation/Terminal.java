@@ -1,0 +1,149 @@
+package io.twinbox.simulation;
+
+import static org.mockito.Mockito.mockStatic;
+import static org.mockito.Mockito.withSettings;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.command.Commands;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.simulation.Model.Violation;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.mockito.MockedStatic;
+import org.springframework.core.env.Environment;
+import picocli.CommandLine;
+
+/**
+ * Runs Twinbox's real commands in a pod's folder, with the connections that docs/restore.md names.
+ */
+final class Terminal {
+
+  record Result(int exitCode, String out, String err) {
+    JsonNode json() {
+      try {
+        return JSON.readValue(out, JsonNode.class);
+      } catch (JsonProcessingException e) {
+        throw new IllegalStateException(out + err, e);
+      }
+    }
+  }
+
+  private record Shell(
+      Path folder, String consumer, boolean twoDatabases, Map<String, Object> topic) {}
+
+  static final ObjectMapper JSON = new ObjectMapper();
+  private static final Pattern WORD = Pattern.compile("(?:[^\\s']|'[^']*')+");
+
+  private final Machines machines;
+  private final String outboxUrl;
+  private final String inboxUrl;
+  private final Map<Shell, Environment> environments = new HashMap<>();
+  private final Map<Shell, CommandLine> lines = new HashMap<>();
+
+  Terminal(Machines machines) {
+    this.machines = machines;
+    outboxUrl = Switchboard.add("outbox", () -> machines.outbox.connect(null));
+    inboxUrl = Switchboard.add("inbox", () -> machines.inbox.connect(null));
+  }
+
+  /** Runs a command as it was printed, which may name another folder. */
+  Result run(Pod where, String command, Instant now) {
+    List<String> words = new ArrayList<>();
+    WORD.matcher(command)
+        .results()
+        .map(MatchResult::group)
+        .forEach(word -> words.add(word.replace("'", "")));
+    Map<String, String> variables = new HashMap<>();
+    while (words.get(0).contains("=")) {
+      String[] variable = words.remove(0).split("=", 2);
+      variables.put(variable[0], variable[1]);
+    }
+    Path folder = Path.of(variables.getOrDefault("TWINBOX_TOPIC_DIR", where.folder.toString()));
+    String consumer = variables.getOrDefault("TWINBOX_CONSUMER", "");
+    if (words.get(0).equals("java")) {
+      words.subList(0, 3).clear();
+    }
+    CommandLine line = line(folder, consumer, words.get(0));
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    line.setOut(new PrintWriter(out, true));
+    line.setErr(new PrintWriter(err, true));
+    // Commands get the time from Java, too.
+    try (MockedStatic<Instant> unused =
+        mockStatic(
+            Instant.class,
+            withSettings()
+                .stubOnly()
+                .defaultAnswer(
+                    call ->
+                        call.getMethod().getName().equals("now") ? now : call.callRealMethod()))) {
+      Result result =
+          new Result(line.execute(words.toArray(String[]::new)), out.toString(), err.toString());
+      if (result.exitCode == 2 || result.exitCode == 3) {
+        throw new Violation("Invalid command", command + "\n" + result.err);
+      }
+      return result;
+    }
+  }
+
+  /** Making a command line takes longer than most commands. Operations keep no state in theirs. */
+  private CommandLine line(Path folder, String consumer, String command) {
+    if (lines.size() > 100) {
+      lines.clear();
+      environments.clear();
+    }
+    boolean isTopic = folder.equals(machines.orders.folder);
+    Shell shell =
+        new Shell(
+            folder,
+            consumer,
+            machines.hasTwoDatabases(),
+            isTopic ? Map.copyOf(machines.orders.settings) : Map.of());
+    Environment environment = environments.computeIfAbsent(shell, this::environment);
+    CommandLine line =
+        lines.computeIfAbsent(shell, key -> Commands.line(environment, this::backfill, null));
+    Object handler = line.getSubcommands().get(command).getCommand();
+    return handler.getClass().isAnnotationPresent(CommandLine.Command.class)
+        ? Commands.line(environment, this::backfill, null)
+        : line;
+  }
+
+  private Environment environment(Shell shell) {
+    Map<String, Object> settings = new HashMap<>(machines.environment);
+    boolean ofReceipts = shell.folder.equals(machines.mail.folder);
+    settings.put("spring.datasource.url", ofReceipts ? inboxUrl : outboxUrl);
+    if (shell.twoDatabases && !ofReceipts && !shell.folder.equals(machines.orders.folder)) {
+      settings.put("twinbox.reconcile.inbox.url", inboxUrl);
+    }
+    if (!shell.consumer.isEmpty()) {
+      settings.put("twinbox.consumer", shell.consumer);
+    }
+    return TopicSettings.read(shell.folder, settings);
+  }
+
+  /** The topic's pod stands in for the process that the command backfill starts. */
+  private void backfill(String[] arguments) {
+    Pod pod = machines.orders;
+    Map<String, Object> before = Map.copyOf(pod.settings);
+    for (String argument : arguments) {
+      String[] setting = argument.substring(2).split("=", 2);
+      pod.settings.put(setting[0], setting[1]);
+    }
+    try {
+      pod.produce("produce-backfill");
+    } finally {
+      pod.settings.clear();
+      pod.settings.putAll(before);
+    }
+  }
+}

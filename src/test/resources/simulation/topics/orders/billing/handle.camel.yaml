@@ -1,0 +1,7 @@
+- route:
+    from:
+      uri: direct:handle
+      steps:
+        - unmarshal:
+            json: {}
+        - to: "sql:INSERT INTO payment VALUES (simulation.handle('billing', :#order), :#${variable.response})"

@@ -1,0 +1,10 @@
+- route:
+    from:
+      uri: direct:call
+      steps:
+        - setVariable: {name: receipt, simple: "${body}"}
+        - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/customer"}
+        - to: "{{provider.url}}/mail_to_customer"
+        - setBody: {variable: receipt}
+        - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/seller"}
+        - to: "{{provider.url}}/mail_to_seller"

@@ -1,0 +1,7 @@
+- route:
+    from:
+      uri: direct:handle
+      steps:
+        - unmarshal:
+            json: {}
+        - to: "sql:SELECT simulation.handle('mail', :#order)"
