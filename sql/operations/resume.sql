@@ -2,4 +2,5 @@
 -- @part=consume  What to resume: consume, dispatch or produce
 -- @name=         For consume: the consumer, if it is not this folder's
 -- @reason        Why; kept in the audit trail
-SELECT twinbox_resume(:part, twinbox_pause_name(:part, :name, :topic, :consumer), :reason) AS resumed, NULL AS asked
+SELECT twinbox_resume(:part, twinbox_pause_name(:part, :name, :topic, :consumer), :reason) AS resumed, NULL AS asked,
+       (SELECT 'The database is held, and resume does not end that. ' || advice || '.' FROM twinbox_hold) AS note

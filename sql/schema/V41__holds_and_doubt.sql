@@ -166,7 +166,10 @@ AS $$
   UPDATE pubsub_outbox
   SET attributes = attributes || outbox_doubt(its_backup)
   WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
-    AND seq IN (SELECT seq FROM pubsub_outbox_queue UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup)
+    AND seq IN (SELECT seq FROM pubsub_outbox_queue
+                UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup
+                -- A discarded event may have been republished.
+                UNION SELECT seq FROM pubsub_outbox WHERE id IN (SELECT twinbox_uuid(unnest(ids)) FROM twinbox_audit WHERE action = 'outbox_discard'))
     AND attributes ->> 'outbox_doubt' IS NULL;
   SELECT coalesce(stopped, now());
 $$;

@@ -71,6 +71,7 @@ class RestoreCommandTest extends CommandTestBase {
         .contains(
             "is a copy", "1  dead letters", "FROM twinbox_audit", "restore --reason=WHY --yes");
     commit("resume");
+    assertThat(err.toString()).contains("resume does not end that");
     assertThat(calls()).isEmpty();
     assertThat(rows("overview", "name", "state", "health"))
         .contains("orders held needs repair", "charges held needs repair");
@@ -194,6 +195,17 @@ class RestoreCommandTest extends CommandTestBase {
     repair("restore --backup=" + Instant.now().minusSeconds(60));
     repair("inbox-replay --error-like=Restored");
     assertThat(calls()).containsExactly("with a key old", "without a key unclear");
+  }
+
+  @Test
+  void anEventThatWasDiscardedAtTheBackupIsInDoubtIfItIsRepublished() {
+    String id = emit("discarded");
+    repair("outbox-discard --ids=" + id);
+    jdbc.execute("UPDATE pubsub_outbox SET created_at = now() - interval '1 day'");
+
+    repair("restore");
+
+    assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' IS NOT NULL")).isOne();
   }
 
   @Test

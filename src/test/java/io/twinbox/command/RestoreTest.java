@@ -3,6 +3,7 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
+import io.twinbox.database.Pause;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import java.io.IOException;
@@ -175,6 +176,25 @@ class RestoreTest extends RestoreTestBase {
     assertThat(jdbc.queryForList("SELECT concat_ws(' ', what, response) FROM effect", String.class))
         .containsExactlyInAnyOrder("waived", "charged paid");
     assertThat(charges).isEmpty();
+  }
+
+  @Test
+  void aCallThatIsInFlightWhenTheHoldBeginsWaitsAndKeepsItsResponse() throws Exception {
+    startWithInboxIn(databaseUrl);
+    emitAndApply(1);
+    provider.hold();
+    emit("in flight", null);
+    eventually().until(() -> charges.size() == 6);
+
+    jdbc.execute("UPDATE twinbox_database SET tables = 'other'");
+    consume.getBean("consumePause", Pause.class).refresh();
+    provider.release();
+    assertThat(repair("restore")).contains("1 dead letters");
+
+    eventually().until(() -> count("inbox_message WHERE call_state = 'carried out'") == 1);
+    assertThat(applied()).hasSize(5);
+    repair("inbox-replay");
+    assertOnceAndInOrder(1, "in flight");
   }
 
   private void restoreAndAwaitHold(String url) throws InterruptedException {

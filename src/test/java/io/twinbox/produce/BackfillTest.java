@@ -68,6 +68,19 @@ class BackfillTest extends ProduceFixture {
   }
 
   @Test
+  void rowsFromBeforeARecentRestoreAreInDoubt() {
+    jdbc.execute("INSERT INTO twinbox_restore VALUES (now(), now())");
+    try {
+      backfill();
+    } finally {
+      jdbc.execute("DELETE FROM twinbox_restore");
+    }
+
+    assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' LIKE '2026-03-01T%'"))
+        .isEqualTo(10);
+  }
+
+  @Test
   void scheduledRunsGoOnAsIfThereWasNoBackfill() {
     range("2026-03-01T10:00:10Z", "");
     run();
