@@ -47,7 +47,7 @@ class Doubts {
 
   /** Stops work that began before a hold. Only a transaction's connection has been checked. */
   void requireNoHold(Delivery delivery) {
-    if (hold.isHeld() || delivery.source.isOutdated()) {
+    if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {
       throw new RetryException(Retry.IN_TURN, "The database is held, so work that had begun waits");
     }
   }
