@@ -204,7 +204,18 @@ final class Changes {
       world.earliestRow = world.now();
     }
     if (operator.run(billing, history).exitCode() != 0) {
-      throw new Model.Violation("Refused history", history);
+      // After a rename, the error says to wait for the old source's lookback, and prints a command.
+      world.pass(Duration.ofHours(2));
+      billing.heartbeat();
+      operator
+          .run(billing, history)
+          .err()
+          .lines()
+          .filter(line -> line.contains("java -jar"))
+          .forEach(line -> operator.run(billing, line.strip()));
+      if (operator.run(billing, history).exitCode() != 0) {
+        throw new Model.Violation("Refused history", history);
+      }
     }
     operator.run(billing, "resume" + COMMIT);
   }

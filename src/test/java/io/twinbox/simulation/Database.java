@@ -31,6 +31,7 @@ final class Database {
 
   final JdbcTemplate jdbc;
   final String url;
+  private final String name;
   private final int port;
   private final Deque<Session> idleOfPods = new ConcurrentLinkedDeque<>();
   private final Deque<Session> idleOfCommands = new ConcurrentLinkedDeque<>();
@@ -38,6 +39,7 @@ final class Database {
   /** Creates a copy of what {@link #createTemplate} has made. */
   Database(LocalPostgres server, String name) {
     url = server.url(name);
+    this.name = name;
     port = server.port();
     new JdbcTemplate(server.dataSource())
         .execute("CREATE DATABASE %1$s TEMPLATE simulation".formatted(name));
@@ -61,6 +63,11 @@ final class Database {
         .load()
         .migrate();
     new JdbcTemplate(template).execute(SqlResources.read("simulation/after-migrations.sql"));
+  }
+
+  @Override
+  public String toString() {
+    return "the database " + name;
   }
 
   void setClock(Instant now) {

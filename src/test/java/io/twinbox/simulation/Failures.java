@@ -42,6 +42,10 @@ final class Failures {
   }
 
   private boolean settle(Pod consumer, int choice) {
+    if (world.stored(consumer, "true").isEmpty()
+        && !operator.hasAlert("pubsub_outbox_queue WHERE attempts > 0")) {
+      return false;
+    }
     JsonNode groups = operator.look(consumer, "failures --json").json();
     // call-settle takes all calls in doubt at once.
     Map<String, Integer> inDoubt = new LinkedHashMap<>();

@@ -39,12 +39,20 @@ final class Operator {
     return terminal.run(where, command, world.now());
   }
 
+  /**
+   * Stands for the alert that makes an operator look. Most looks would find nothing, and are slow.
+   */
+  boolean hasAlert(String rows) {
+    return machines.databases().stream()
+        .anyMatch(database -> !database.jdbc.queryForList("SELECT FROM " + rows).isEmpty());
+  }
+
   /** Runs a command that is meant to change something. */
   Result run(Pod where, String command) {
     long before = changes();
     String shown =
         command
-            .replaceFirst("TWINBOX_TOPIC_DIR=\\S+ ", "")
+            .replaceFirst("(env )?TWINBOX_TOPIC_DIR=\\S+ ", "")
             .replace("java -jar twinbox.jar ", "")
             .replaceAll(" --(reason=\\S+|made=\\S+|yes|json)", "");
     Result result = look(where, command);
@@ -57,7 +65,7 @@ final class Operator {
         where.name,
         hadEffect ? "" : result.exitCode() == 0 ? " It changes nothing." : " It fails: " + error);
     if (hadEffect) {
-      world.story.count(shown.replaceFirst("^\\w+=\\S+ ", "").split(" ")[0]);
+      world.story.count(shown.replaceFirst("^env \\S+ ", "").split(" ")[0]);
     }
     return result;
   }
@@ -113,6 +121,9 @@ final class Operator {
 
   /** Ends the pauses that overview shows, whatever their reason. */
   void resume(List<Pod> except) {
+    if (!hasAlert("twinbox_pause")) {
+      return;
+    }
     for (Pod pod : machines.pods) {
       for (JsonNode row : look(pod, "overview --json").json()) {
         String part =
@@ -170,10 +181,16 @@ final class Operator {
           world.model.checkVerdict(
               row.getString("result"), since, until, from.isEmpty(), this::onlyWaits);
         });
-    for (JsonNode printed : result.json().findValues("repair")) {
-      if (printed.isTextual()) {
-        String command = printed.asText();
+    for (JsonNode state : result.json().findParents("repair")) {
+      String command = state.path("repair").asText();
+      if (state.path("repair").isTextual()) {
         repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
+      } else if (state.path("state").asText().equals("lost")) {
+        // The runbook leaves this to an operator who knows that later consumers may have the
+        // events.
+        for (JsonNode name : state.path("names")) {
+          run(pod, "outbox-republish --ids=" + name.asText() + COMMIT);
+        }
       }
     }
   }

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Backups, and the steps of docs/restore.md. Anything else may happen between two of them. */
@@ -23,7 +24,7 @@ final class Restores {
     SNAPSHOT_WITHOUT_PODS
   }
 
-  private enum Task {
+  enum Task {
     EMIT_AGAIN,
     PRODUCE,
     REPEAT_REPAIRS,
@@ -33,7 +34,7 @@ final class Restores {
     DISCARD_AGAIN
   }
 
-  private static final List<Task> FORGETTABLE =
+  static final List<Task> FORGETTABLE =
       List.copyOf(EnumSet.complementOf(EnumSet.of(Task.DISCARD_AGAIN)));
 
   private static final Pattern PRINTED = Pattern.compile("events of (\\w+):\\R +(.*)\\R +(.*)");
@@ -92,15 +93,7 @@ final class Restores {
     }
     world.pass(Duration.ofMinutes(2));
     restored.forEach(database -> database.restore(way == Way.COPY));
-    world.story.tell(
-        Kind.RESTORE,
-        "%s restored from a %s.",
-        restored.size() == machines.databases().size()
-            ? "Everything is"
-            : restored.contains(machines.inbox) ? "The inbox is" : "The outbox is",
-        way == Way.COPY
-            ? "dump"
-            : way == Way.SNAPSHOT ? "snapshot" : "snapshot, while no pod runs");
+    world.story.tell(Kind.RESTORE, "A %s restores %s.", way, restored);
     world.services.confirmedMails.clear();
     world.produceIsDue = true;
     world.tick();
@@ -158,26 +151,21 @@ final class Restores {
           operator.run(machines.billing, changes.history);
         }
       }
-      case RUN_PRINTED_COMMANDS ->
-          PRINTED
-              .matcher(printed)
-              .results()
-              .forEach(
-                  commands -> {
-                    Pod consumer = world.consumer(commands.group(1));
-                    consumer.heartbeat();
-                    // Without this, a command only works in the consumer's own folder.
-                    Pod where =
-                        commands.group(2).startsWith("TWINBOX_CONSUMER=")
-                            ? machines.ledger
-                            : consumer;
-                    operator.run(where, commands.group(2));
-                    changes.discardAgain(consumer);
-                    operator.run(where, commands.group(3));
-                  });
+      case RUN_PRINTED_COMMANDS -> PRINTED.matcher(printed).results().forEach(this::bringBack);
       case DISCARD_AGAIN -> changes.repeatAfterHold();
     }
     world.check();
+  }
+
+  /** Runs the two commands that restore has printed for a consumer that it has left paused. */
+  private void bringBack(MatchResult commands) {
+    Pod consumer = world.consumer(commands.group(1));
+    consumer.heartbeat();
+    // Commands that name their consumer work in any folder.
+    Pod where = commands.group(2).contains("TWINBOX_CONSUMER=") ? machines.ledger : consumer;
+    operator.run(where, commands.group(2));
+    changes.discardAgain(consumer);
+    operator.run(where, commands.group(3));
   }
 
   /** Work must then stop, unless docs/guarantees.md lists the step among its limits. */

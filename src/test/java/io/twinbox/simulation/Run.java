@@ -56,6 +56,11 @@ final class Run {
         world.check();
       }
       finish();
+      if (steps.stream().anyMatch(step -> step.kind() == Kind.RECONCILE)) {
+        // The next night, when everything has settled.
+        take(Kind.RECONCILE, 0);
+        world.check();
+      }
       return null;
     } catch (Violation e) {
       return e;
@@ -160,7 +165,8 @@ final class Run {
       machines.consumers.forEach(Pod::wake);
       world.flow();
       world.check();
-      boolean foundFailures = failures.settle(round);
+      // Begins with the second repair that fits, because the first is the most careful one.
+      boolean foundFailures = failures.settle(round + 1);
       if (!foundFailures && world.model.firstMissing().isEmpty()) {
         return;
       }

@@ -8,6 +8,7 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -38,16 +39,30 @@ class SimulationTest {
 
   @Test
   void eachOrderTakesEffectOnce() {
-    String[] seeds = System.getProperty("seeds", "1-4").split("-");
+    String[] seeds = System.getProperty("seeds", "1-3").split("-");
     runSeeds(Long.parseLong(seeds[0]), Long.parseLong(seeds[seeds.length - 1]));
   }
 
   @Test
   @Tag("slow")
   void eachKindOfStepAndRepairMeetsOthers() {
-    Map<String, Integer> effects = runSeeds(1, 5);
+    Map<String, Integer> effects = runSeeds(1, 65);
 
-    assertThat(effects).containsKeys("restore", "call-settle", "inbox-history");
+    assertThat(effects.keySet())
+        .containsAll(Stream.of(Kind.values()).map(Kind::name).toList())
+        .contains("balanced", "different", "not final")
+        .contains("accept-name", "backfill", "outbox-replay", "outbox-republish", "pause", "resume")
+        .contains("call-answer", "call-never-made", "call-repeat", "call-settle")
+        .contains("inbox-discard", "inbox-history", "inbox-replay", "inbox-restore", "restore");
+  }
+
+  @Test
+  @Tag("slow")
+  void aForgottenStepOfARestoreRepeatsNothing() {
+    for (int step = 1; step <= Restores.FORGETTABLE.size(); step++) {
+      assertHolds(
+          "ROW FLOW BACK_UP ADD_BILLING ROW EVENT EVENT_WITHOUT_KEY FLOW RESTORE:" + 12 * step);
+    }
   }
 
   @Test
@@ -71,6 +86,11 @@ class SimulationTest {
   void aReplayOfAllDeadLettersRepeatsNoCallWhoseNewKeyARestoreHasLost() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
+  }
+
+  @Test
+  void aRefusedHistoryPrintsTheCommandThatRetiresARenamedSource() {
+    assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   /** Returns how often each kind of step and repair had an effect. */

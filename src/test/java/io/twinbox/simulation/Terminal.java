@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -39,7 +40,10 @@ final class Terminal {
   }
 
   private record Shell(
-      Path folder, String consumer, boolean twoDatabases, Map<String, Object> topic) {}
+      Path folder,
+      Map<String, String> variables,
+      boolean twoDatabases,
+      Map<String, Object> topic) {}
 
   static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern WORD = Pattern.compile("(?:[^\\s']|'[^']*')+");
@@ -63,17 +67,17 @@ final class Terminal {
         .results()
         .map(MatchResult::group)
         .forEach(word -> words.add(word.replace("'", "")));
+    words.remove("env");
     Map<String, String> variables = new HashMap<>();
     while (words.get(0).contains("=")) {
       String[] variable = words.remove(0).split("=", 2);
-      variables.put(variable[0], variable[1]);
+      variables.put(variable[0].toLowerCase(Locale.ROOT).replace('_', '.'), variable[1]);
     }
-    Path folder = Path.of(variables.getOrDefault("TWINBOX_TOPIC_DIR", where.folder.toString()));
-    String consumer = variables.getOrDefault("TWINBOX_CONSUMER", "");
+    variables.putIfAbsent("twinbox.topic.dir", where.folder.toString());
     if (words.get(0).equals("java")) {
       words.subList(0, 3).clear();
     }
-    CommandLine line = line(folder, consumer, words.get(0));
+    CommandLine line = line(variables, words.get(0));
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     line.setOut(new PrintWriter(out, true));
@@ -97,7 +101,8 @@ final class Terminal {
   }
 
   /** Making a command line takes longer than most commands. Operations keep no state in theirs. */
-  private CommandLine line(Path folder, String consumer, String command) {
+  private CommandLine line(Map<String, String> variables, String command) {
+    Path folder = Path.of(variables.remove("twinbox.topic.dir"));
     if (lines.size() > 100) {
       lines.clear();
       environments.clear();
@@ -106,7 +111,7 @@ final class Terminal {
     Shell shell =
         new Shell(
             folder,
-            consumer,
+            variables,
             machines.hasTwoDatabases(),
             isTopic ? Map.copyOf(machines.orders.settings) : Map.of());
     Environment environment = environments.computeIfAbsent(shell, this::environment);
@@ -125,9 +130,7 @@ final class Terminal {
     if (shell.twoDatabases && !ofReceipts && !shell.folder.equals(machines.orders.folder)) {
       settings.put("twinbox.reconcile.inbox.url", inboxUrl);
     }
-    if (!shell.consumer.isEmpty()) {
-      settings.put("twinbox.consumer", shell.consumer);
-    }
+    settings.putAll(shell.variables);
     return TopicSettings.read(shell.folder, settings);
   }
 
