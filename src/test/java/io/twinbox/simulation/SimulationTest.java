@@ -108,6 +108,7 @@ class SimulationTest {
             "Seed " + seed + " fails. " + Shrinker.shrink(run, SimulationTest::run), run.violation);
       }
       taken += steps.size();
+      System.out.printf("Seed %d passes.%n", seed);
       run.story().effects.forEach((kind, count) -> effects.merge(kind, count, Integer::sum));
     }
     System.out.printf(
