@@ -789,6 +789,11 @@ FROM twinbox_pause AS p;
 --   consumer. name is the id or, if there is none, what was given.
 --   Defined in V20, V28.
 
+-- inbox_has_applied(its_consumer text, before timestamptz) RETURNS boolean
+--   Whether a consumer had applied a message by this time. The key of an erased event does not count: it may never have
+--   arrived.
+--   Defined in V41.
+
 -- inbox_has_random_id(attributes json) RETURNS boolean
 --   Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
 --   Defined in V41.

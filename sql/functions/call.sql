@@ -164,7 +164,7 @@ AS $$
     SELECT
     FROM twinbox_restore
     WHERE doubt_until = inbox_doubt_until(its_consumer)
-      AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND (anew OR created_at < doubt_until))
+      AND NOT inbox_has_applied(its_consumer, CASE WHEN anew THEN 'infinity' ELSE doubt_until END)
       AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND anew AND attempts > 0)
   ),
   message AS MATERIALIZED (

@@ -289,6 +289,24 @@ AS $$
   WHERE stored IS NOT NULL OR found = 0
 $$;
 
+-- ==== inbox_has_applied, from V41__holds_and_doubt.sql
+-- Whether a consumer had applied a message by this time. The key of an erased event does not count: it may never have
+-- arrived.
+
+CREATE FUNCTION inbox_has_applied(its_consumer text, before timestamptz)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT EXISTS (
+    SELECT
+    FROM transactional_inbox AS i
+    WHERE consumer = its_consumer
+      AND created_at < before
+      AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter
+                      WHERE consumer = its_consumer AND dead_letter_key = 'key:' || i.idempotency_key AND discarded_at IS NOT NULL OFFSET 0))
+$$;
+
 -- ==== inbox_has_random_id, from V41__holds_and_doubt.sql
 -- Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
 

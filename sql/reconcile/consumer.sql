@@ -4,8 +4,9 @@ SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
        began_at,
-       ARRAY((SELECT idempotency_key FROM transactional_inbox WHERE consumer = :consumer ORDER BY created_at LIMIT 1000)
+       -- A key from before its first process is that of an erased event, which it has never got.
+       ARRAY((SELECT idempotency_key FROM transactional_inbox WHERE consumer = :consumer AND (created_at < began_at) IS NOT TRUE ORDER BY created_at LIMIT 1000)
              UNION ALL
-             (SELECT key FROM inbox_message WHERE consumer = :consumer ORDER BY id LIMIT 1000)) AS first_keys
+             (SELECT key FROM inbox_message WHERE consumer = :consumer AND state <> 'discarded' ORDER BY id LIMIT 1000)) AS first_keys
 FROM (SELECT max(paused_at) FROM twinbox_pause WHERE part = 'consume' AND name = :consumer) AS p (paused_at)
 LEFT JOIN transactional_inbox_consumer ON consumer = :consumer

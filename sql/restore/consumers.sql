@@ -1,6 +1,6 @@
 -- Lists the consumers, with what they have recorded about themselves. A name is NULL if it is not certain.
 SELECT consumer AS name, topic, key_parts, CAST(repeat_call AS text) AS repeat_call,
-       EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = known.consumer) AS has_begun
+       inbox_has_applied(consumer, 'infinity') AS has_begun
 FROM (SELECT used_by,
              CASE WHEN count(*) FILTER (WHERE setting = 'topic.name') = 1 THEN min(value) FILTER (WHERE setting = 'topic.name') END,
              CASE WHEN count(*) FILTER (WHERE setting <> 'topic.name') = 1 THEN min(value) FILTER (WHERE setting <> 'topic.name') END

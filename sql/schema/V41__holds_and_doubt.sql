@@ -308,6 +308,22 @@ $$;
 COMMENT ON FUNCTION inbox_doubt_copies IS
   'Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event. are_fresh: they are from Pub/Sub, not from an outbox.';
 
+CREATE FUNCTION inbox_has_applied(its_consumer text, before timestamptz)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT EXISTS (
+    SELECT
+    FROM transactional_inbox AS i
+    WHERE consumer = its_consumer
+      AND created_at < before
+      AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter
+                      WHERE consumer = its_consumer AND dead_letter_key = 'key:' || i.idempotency_key AND discarded_at IS NOT NULL OFFSET 0))
+$$;
+
+COMMENT ON FUNCTION inbox_has_applied IS 'Whether a consumer had applied a message by this time. The key of an erased event does not count: it may never have arrived.';
+
 CREATE FUNCTION call_doubt_reason(doubt text)
 RETURNS text
 LANGUAGE sql
@@ -332,7 +348,7 @@ AS $$
     SELECT
     FROM twinbox_restore
     WHERE doubt_until = inbox_doubt_until(its_consumer)
-      AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND (anew OR created_at < doubt_until))
+      AND NOT inbox_has_applied(its_consumer, CASE WHEN anew THEN 'infinity' ELSE doubt_until END)
       AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND anew AND attempts > 0)
   ),
   message AS MATERIALIZED (

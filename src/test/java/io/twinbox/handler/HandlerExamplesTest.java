@@ -95,7 +95,7 @@ class HandlerExamplesTest extends TwinboxTest {
         """
         SELECT query_to_xml('SELECT count(*), max(CAST(xmin AS text)) FROM ' || tablename, false, false, '')
         FROM pg_tables
-        WHERE schemaname = 'public' AND tablename NOT IN ('transactional_inbox_consumer', 'twinbox_process')
+        WHERE schemaname = 'public' AND tablename NOT IN ('transactional_inbox_consumer', 'twinbox_process', 'twinbox_database')
         ORDER BY tablename
         """;
     List<String> before = jdbc.queryForList(everyTable, String.class);

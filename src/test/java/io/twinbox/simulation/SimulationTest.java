@@ -93,6 +93,16 @@ class SimulationTest {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
+  @Test
+  void anErasedEventDoesNotMoveTheStartOfALaterConsumer() {
+    assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
+  }
+
+  @Test
+  void anErasureDuringAHoldDoesNotHideThatAConsumerIsNew() {
+    assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
