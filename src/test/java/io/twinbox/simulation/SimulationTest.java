@@ -103,6 +103,11 @@ class SimulationTest {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
+  @Test
+  void anErasedEventDoesNotKeepANewConsumerFromItsHistory() {
+    assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
