@@ -77,18 +77,24 @@ class LocalBigQueryTest {
 
   @Test
   void pagesEndAfterTenMegabytesAndRowsPerSecondAreLimited() throws Exception {
-    String sql = "SELECT REPEAT('x', 900000) FROM UNNEST(GENERATE_ARRAY(1, 20))";
-    Job job = client.create(JobInfo.of(QueryJobConfiguration.of(sql))).waitFor();
-    TableId result = job.<QueryJobConfiguration>getConfiguration().getDestinationTable();
+    assertThat(readFromSecondRow("SELECT REPEAT('x', 900000) FROM UNNEST(GENERATE_ARRAY(1, 20))"))
+        .hasSize(11);
     local.faults().rowsPerSecond(1);
     try {
-      assertThat(client.listTableData(result, TableDataListOption.startIndex(1)).getValues())
-          .hasSize(11);
+      // That uses up the quota for longer than a busy machine takes.
+      assertThat(readFromSecondRow("SELECT n FROM UNNEST(GENERATE_ARRAY(0, 600)) AS n"))
+          .hasSize(600);
       assertThatThrownBy(() -> local.faults().chargeRows(1))
           .hasMessageContaining("rows per second");
     } finally {
       local.faults().clear();
     }
+  }
+
+  private static Iterable<FieldValueList> readFromSecondRow(String sql) throws Exception {
+    Job job = client.create(JobInfo.of(QueryJobConfiguration.of(sql))).waitFor();
+    TableId result = job.<QueryJobConfiguration>getConfiguration().getDestinationTable();
+    return client.listTableData(result, TableDataListOption.startIndex(1)).getValues();
   }
 
   @Test
