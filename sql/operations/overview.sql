@@ -54,8 +54,9 @@ detailed (step, name, state, count, since, error, detail) AS (
   SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), s.state, nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
          CASE WHEN s.name = '' THEN 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.'
               WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no verdict', latest.reason) END,
-         initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
-           || coalesce(' Differences: ' || reconcile_describe(v.examples), '')
+         CASE WHEN s.state = 'accepted' THEN format('A difference was accepted: %s. audit says by whom, and why.', reconcile_describe(latest.totals))
+              ELSE initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
+                     || coalesce(' Differences: ' || reconcile_describe(v.examples), '') END
   FROM reconcile_status() AS s
   JOIN consumer USING (consumer)
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict

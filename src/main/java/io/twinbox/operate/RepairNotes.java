@@ -71,7 +71,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
           ? note("This value is accepted already.", false)
           : note("This database has no such name on record. Check --setting and --used-by.", true);
     }
-    String subject = repair.matches("(inbox|call)-.*") ? "consumer" : "topic";
+    String subject = repair.matches("(inbox|call|reconcile)-.*") ? "consumer" : "topic";
     return "".equals(parameters.getValue(subject))
         ? note(
             "No %1$s is selected, so nothing was repaired. Run this in the %1$s's folder, or set TWINBOX_TOPIC_DIR to it."

@@ -130,6 +130,7 @@ class ReconcileSpanTest extends TotalsTestBase {
     assertThat(result("--from=" + daysAgo(101))).isEqualTo("different");
     repair("reconcile-accept --name=revenue");
     assertThat(rows("reconcile-status", "state")).containsExactly("accepted");
+    assertThat(rows("overview", "detail")).anyMatch(row -> row.startsWith("A difference was"));
     assertThat(result("--scheduled")).isEqualTo("balanced");
   }
 
