@@ -1,4 +1,10 @@
--- Returns whether the consumer has applied or stored anything, and whether its maintain has run in this database.
+-- Returns what this database knows about the consumer's past.
 SELECT inbox_has_applied(:consumer, 'infinity')
          OR EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = :consumer AND discarded_at IS NULL) AS has_begun,
-       EXISTS (SELECT FROM twinbox_retention WHERE consumer = :consumer) AS has_maintain
+       EXISTS (SELECT FROM twinbox_retention WHERE consumer = :consumer) AS has_maintain,
+       -- Since then, it gets its events from its subscription.
+       CASE WHEN inbox_has_applied(:consumer, 'infinity')
+         THEN CAST(coalesce((SELECT began_at FROM transactional_inbox_consumer WHERE consumer = :consumer),
+                            (SELECT min(created_at) FROM transactional_inbox WHERE consumer = :consumer)) AS text)
+       END AS running_since,
+       EXISTS (TABLE twinbox_hold) OR inbox_doubt_until(:consumer) IS NOT NULL AS is_restored

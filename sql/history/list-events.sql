@@ -1,7 +1,7 @@
 -- Lists what the topic has published: first the events that only BigQuery still has, in the query's order, then those of the outbox.
 WITH event AS (
   SELECT DISTINCT ON (d.id)
-         d.id, d.message_id, d.source, d.payload_hash, coalesce(o.created_at, d.done_at) AS emitted_at, o.seq, r.line,
+         d.id, d.message_id, d.source, d.payload_hash, d.done_at, coalesce(o.created_at, d.done_at) AS emitted_at, o.seq, r.line,
          octet_length(coalesce(o.payload, r.payload)) AS bytes,
          CASE WHEN o.seq IS NULL THEN r.ordering_key ELSE o.ordering_key END IS NOT NULL AS is_ordered,
          o.seq IS NULL AND substr(sha256(r.payload), 1, 16) <> d.payload_hash AS has_changed,
@@ -28,6 +28,6 @@ placed AS (
 )
 INSERT INTO history
 SELECT row_number() OVER in_order, div(sum(bytes + 500) OVER in_order, 2000000), id, message_id, emitted_at, seq, line, is_ordered,
-       has_changed, emitted_at < CAST(:calls_from AS timestamptz), source, payload_hash
+       has_changed, CASE WHEN done_at < CAST(:waive_until AS timestamptz) THEN emitted_at < CAST(:calls_from AS timestamptz) END, source, payload_hash
 FROM placed
 WINDOW in_order AS (ORDER BY early, seq ROWS UNBOUNDED PRECEDING)

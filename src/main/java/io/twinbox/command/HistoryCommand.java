@@ -4,7 +4,6 @@ import io.twinbox.command.History.Batch;
 import io.twinbox.command.History.Counts;
 import io.twinbox.command.History.Doubts;
 import io.twinbox.config.TopicSettings;
-import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.produce.Progress;
 import java.io.PrintWriter;
@@ -69,6 +68,13 @@ final class HistoryCommand implements Callable<Integer> {
           "When the old system stopped: make calls only for events from this time on (default: make no calls for the history)")
   private Instant callsFrom;
 
+  @Option(
+      names = "--waive-until",
+      paramLabel = "TIME",
+      description =
+          "After a restore: when this command first ran. Only events that were published before then take effect without a call")
+  private Instant waiveUntil;
+
   @Option(names = "--incomplete", description = "Continue even if some events no longer exist")
   private boolean incomplete;
 
@@ -93,6 +99,10 @@ final class HistoryCommand implements Callable<Integer> {
           spec.commandLine(),
           "--calls-from is in the future, so events until then would get their call from both systems. Stop the old system first, and pass the time at which it stopped");
     }
+    if (callsFrom != null && waiveUntil != null) {
+      throw new ParameterException(
+          spec.commandLine(), "Pass either --calls-from or --waive-until, not both");
+    }
     Path folder = copy.consumersFolder(environment);
     boolean calls = Folders.hasCall(folder);
     boolean takesOver = calls && callsFrom != null;
@@ -104,9 +114,11 @@ final class HistoryCommand implements Callable<Integer> {
     try (Connection outbox = databases.primary().getConnection();
         Connection inbox = databases.connectToInbox()) {
       copy.warnIfEmpty(outbox, parameters);
+      NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
+      parameters.addValue(
+          "waive_until", calls && !takesOver ? endOfWaivers(toInbox, parameters) : "infinity");
       History history = new History(outbox, parameters);
       Counts counts = history.list();
-      NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
       if (!requireNew(toInbox, parameters, counts, calls)) {
         copy.warnOfUnknownConsumer();
       }
@@ -152,6 +164,26 @@ final class HistoryCommand implements Callable<Integer> {
 
   private static boolean mayBeInPubSub(Instant published) {
     return published.isAfter(Instant.now().minus(LostEvents.PUB_SUB_RETENTION));
+  }
+
+  /**
+   * Returns the time until which published events are history. A repeated run must not move it: the
+   * events since the first run are owed their call.
+   */
+  private String endOfWaivers(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
+    if (waiveUntil != null) {
+      return waiveUntil.toString();
+    }
+    Map<String, Object> consumer = inbox.queryForMap(History.statement("consumer"), parameters);
+    if ((Boolean) consumer.get("is_restored")) {
+      throw new IllegalStateException(
+          """
+          This database was restored, so Twinbox cannot tell whether this consumer has had its history before. Events that were published after that get their call.
+          If it has, add --waive-until=TIME with the time at which inbox-history was started then. If you are not sure, choose an earlier time: the calls since then stay in doubt.
+          If this is its first history, add --waive-until=%s"""
+              .formatted(inbox.queryForObject("SELECT now()", Map.of(), Instant.class)));
+    }
+    return Objects.toString(consumer.get("running_since"), "infinity");
   }
 
   private void readBigQuery(History history, Path queryDir, boolean isOwn, boolean takesOver)
@@ -250,8 +282,7 @@ final class HistoryCommand implements Callable<Integer> {
       MapSqlParameterSource parameters,
       Counts counts,
       boolean calls) {
-    Map<String, Object> consumer =
-        inbox.queryForMap(SqlResources.read("sql/history/consumer.sql"), parameters);
+    Map<String, Object> consumer = inbox.queryForMap(History.statement("consumer"), parameters);
     boolean hasRun = copy.requireStoppedOrPaused(inbox, parameters);
     if (counts.ordered() > 0 && (Boolean) consumer.get("has_begun")) {
       throw new IllegalStateException(

@@ -97,6 +97,20 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
+  void aRunForAWorkingConsumerLeavesItsBacklogItsCalls() {
+    put("old");
+    dispatch();
+    repair("inbox-history");
+    assertThat(consume(1)).isEmpty();
+    put("backlog");
+    dispatch();
+
+    repair("inbox-history");
+
+    assertThat(consume(2)).containsExactly("backlog");
+  }
+
+  @Test
   void queuedEventsThatTheOldSystemHasChargedAreNotChargedAgain() {
     List<UUID> old = IntStream.range(0, 5).mapToObj(n -> put("old " + n)).toList();
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);

@@ -164,7 +164,10 @@ class RestoreTest extends RestoreTestBase {
     assertThat(printed.find()).isTrue();
     repair("pause --wait");
     if (repeatsHistory) {
-      repair("inbox-history");
+      assertThat(commit("inbox-history")).isOne();
+      Matcher time = Pattern.compile("--waive-until=\\d\\S+").matcher(err.toString());
+      assertThat(time.find()).as("%s", err).isTrue();
+      repair("inbox-history " + time.group());
     }
     assertThat(run(printed.group(1).split(" "))).as("%s", err).isZero();
     repair("resume");

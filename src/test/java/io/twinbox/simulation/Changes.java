@@ -5,6 +5,7 @@ import static io.twinbox.simulation.Operator.COMMIT;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.twinbox.simulation.Model.Order;
 import io.twinbox.simulation.Model.Origin;
+import io.twinbox.simulation.Terminal.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class Changes {
 
   /** The command inbox-history, if it has run since the backup. */
   String history;
+
+  private Instant historyAt;
 
   private final World world;
   private final Machines machines;
@@ -196,6 +199,7 @@ final class Changes {
     billing.heartbeat();
     world.tick();
     history = "inbox-history" + COMMIT;
+    historyAt = world.now();
     if (choice % 2 == 0) {
       world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
     } else {
@@ -203,21 +207,28 @@ final class Changes {
       world.model.orders.forEach(order -> waive(order.number()));
       world.earliestRow = world.now();
     }
-    if (operator.run(billing, history).exitCode() != 0) {
+    if (runHistory().exitCode() != 0) {
       // After a rename, the error says to wait for the old source's lookback, and prints a command.
       world.pass(Duration.ofHours(2));
       billing.heartbeat();
-      operator
-          .run(billing, history)
+      runHistory()
           .err()
           .lines()
           .filter(line -> line.contains("java -jar"))
           .forEach(line -> operator.run(billing, line.strip()));
-      if (operator.run(billing, history).exitCode() != 0) {
+      if (runHistory().exitCode() != 0) {
         throw new Model.Violation("Refused history", history);
       }
     }
     operator.run(billing, "resume" + COMMIT);
+  }
+
+  /** After a restore, the command asks when it first ran. */
+  Result runHistory() {
+    Result result = operator.run(machines.billing, history);
+    return result.err().contains("--waive-until")
+        ? operator.run(machines.billing, history + " --waive-until=" + historyAt)
+        : result;
   }
 
   private void waive(int order) {

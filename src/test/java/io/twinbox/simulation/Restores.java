@@ -151,7 +151,7 @@ final class Restores {
       case REPEAT_HISTORY -> {
         if (changes.history != null && printed.contains("events of billing:")) {
           machines.billing.heartbeat();
-          operator.run(machines.billing, changes.history);
+          changes.runHistory();
         }
       }
       case RUN_PRINTED_COMMANDS -> PRINTED.matcher(printed).results().forEach(this::bringBack);

@@ -132,6 +132,11 @@ class SimulationTest {
     assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
   }
 
+  @Test
+  void aHistoryThatIsRepeatedAfterARestoreWaivesNoLaterEvent() {
+    assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
