@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Which messages {@code inbox-restore} stores, and how. {@link RestoreTest} applies them. */
+@Tag("slow")
 class InboxRestoreCommandTest extends CommandTestBase {
 
   private static final String RESTORE = "inbox-restore --backup=" + hoursAgo(48);

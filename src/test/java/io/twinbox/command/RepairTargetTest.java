@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A command reaches the consumer or topic that it is meant for, or says that it has not. */
+@Tag("slow")
 class RepairTargetTest extends CommandTestBase {
 
   private static final String INBOX_URL = "twinbox.reconcile.inbox.url";

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The commands that find and repair stuck events: 3 old dead letters, and 200 of a bad deploy that
  * hold back 108.
  */
+@Tag("slow")
 class StuckEventsTest extends CommandTestBase {
 
   @BeforeEach

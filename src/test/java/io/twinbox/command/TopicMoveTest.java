@@ -3,9 +3,11 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An outbox that moves to another Pub/Sub topic. */
+@Tag("slow")
 class TopicMoveTest extends CommandTestBase {
 
   @Test

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.Environment;
 
 /** A consumer and its repairs, with a key of several parts. */
+@Tag("slow")
 class ConsumeByKeyTest extends TwinboxTest {
 
   private Environment settings;

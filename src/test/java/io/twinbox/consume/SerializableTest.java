@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handlers that check rows before they write, without a lock. */
+@Tag("slow")
 class SerializableTest extends TwinboxTest {
 
   @BeforeEach

@@ -6,6 +6,7 @@ import io.twinbox.testing.TwinboxTest;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -13,6 +14,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class StatementCheckTest extends TwinboxTest {
 
   @Test

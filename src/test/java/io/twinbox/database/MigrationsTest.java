@@ -39,6 +39,7 @@ class MigrationsTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void processOfAnotherVersionDoesNotWaitForItsOwnRoles() {
     jdbc.execute("UPDATE twinbox_schema_history SET checksum = 1 WHERE script = 'R__roles.sql'");
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.yaml.snakeyaml.Yaml;
@@ -28,6 +29,7 @@ class AlertsTest extends TwinboxTest {
       Pattern.compile("\\b(twinbox|camel|hikaricp)_[a-z_]+(?=[{)\\[])");
 
   @Test
+  @Tag("slow")
   void eachAlertFiresWhenItShould() throws Exception {
     assumeTrue(Programs.isInstalled("promtool"), "promtool is not installed");
     Map<String, Object> resource = new Yaml().load(Files.readString(RULES));

@@ -66,6 +66,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedTellsTheSameStoryTwice() {
     List<Step> steps = Step.ofSeed(5);
 
