@@ -12,52 +12,43 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Compares consume with many keys in its inbox and with none, with the sample's handler. They take
- * turns. Keys are random, like the ids of events from BigQuery, so that each needs another page of
- * the index. Arguments: keys, messages per turn, rounds.
+ * Measures consume, with the sample's handler, once its inbox has outgrown a {@link MemoryLimit}.
+ * Keys are random, like the ids of events from BigQuery, so that each needs another page of the
+ * index. The argument is the cgroup's folder.
  */
 public final class InboxBenchmark extends TwinboxTest {
 
-  private InboxBenchmark(int keys) throws IOException {
+  private static final int MESSAGES = 30_000;
+
+  private InboxBenchmark() throws IOException {
     freshServices();
     createTopicAndSubscription();
     jdbc.execute(Files.readString(Path.of("topics/invoices/business-tables.sql")));
     jdbc.execute("ALTER TABLE ledger_entry ADD posted_at timestamptz DEFAULT clock_timestamp()");
-    // Keys in order are quicker to write. Random ones would leave the index 70 % full.
-    jdbc.execute("ALTER INDEX transactional_inbox_pkey SET (fillfactor = 70)");
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    InboxBenchmark benchmark = new InboxBenchmark();
+    benchmark.run(Path.of(arguments[0]));
+    benchmark.stopEverything();
+    System.exit(0);
+  }
+
+  private void run(Path cgroup) throws Exception {
+    MemoryLimit limit = new MemoryLimit(cgroup, jdbc, "transactional_inbox_pkey");
     jdbc.update(
-        """
-        INSERT INTO transactional_inbox (consumer, idempotency_key)
-        SELECT 'ledger', lpad(to_hex(i * CAST(4294967295 AS bigint) / ?), 8, '0') || '-0000-8000-8000-000000000000'
-        FROM generate_series(1, ?) AS i
-        """,
-        keys,
-        keys);
-    jdbc.execute("VACUUM ANALYZE transactional_inbox");
+        "INSERT INTO transactional_inbox (consumer, idempotency_key) SELECT 'ledger', key FROM (%s) AS keys"
+            .formatted(MemoryLimit.EVEN_KEYS),
+        2_000_000);
     start(
         "consume",
         "twinbox.topic-dir=topics/invoices",
         "management.metrics.use-global-registry=false");
-  }
-
-  public static void main(String[] arguments) throws Exception {
-    int keys = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000_000;
-    int messages = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5_000;
-    int rounds = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 8;
-    InboxBenchmark empty = new InboxBenchmark(0);
-    InboxBenchmark full = new InboxBenchmark(keys);
-    List<String> payloads = InvoicesSample.rows(messages);
-    for (int round = 1; round <= rounds; round++) {
-      empty.jdbc.execute("TRUNCATE transactional_inbox");
-      double without = empty.rate(payloads);
-      double with = full.rate(payloads);
-      System.out.printf(
-          "Round %d: empty %,.0f/s, with %,d keys %,.0f/s (%.2f), machine's load %.1f%n",
-          round, without, keys, with, with / without, Pod.machineLoad());
+    List<String> payloads = InvoicesSample.rows(MESSAGES);
+    for (int warmUp = 0; warmUp < 3; warmUp++) {
+      rate(payloads);
     }
-    empty.stopEverything();
-    full.stopEverything();
-    System.exit(0);
+    limit.compare(MESSAGES, () -> rate(payloads));
   }
 
   /** Messages per second by the database's clock. */

@@ -14,7 +14,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares produce, with the sample's query, with the limit: one INSERT … SELECT of the same events
- * into the same tables. With the argument {@code memory}, it reads large results.
+ * into the same tables. With the argument {@code memory}, it reads large results. With {@code
+ * cgroup FOLDER}, the index of published ids outgrows a {@link MemoryLimit}.
  */
 public final class ProduceBenchmark extends TwinboxTest {
 
@@ -36,6 +37,8 @@ public final class ProduceBenchmark extends TwinboxTest {
       benchmark.memory("2,000,000 rows", 10 * ROWS, 10 * ROWS);
       benchmark.memory("500 rows of 1 MB", 500, 0);
       benchmark.memory("10,000 small rows, then 500 of 1 MB", 10_500, 10_000);
+    } else if (List.of(arguments).contains("cgroup")) {
+      benchmark.beyondMemory(Path.of(arguments[1]));
     } else {
       benchmark.compare("Instant pages", Duration.ZERO);
       benchmark.compare("400 ms a page", FAR);
@@ -59,6 +62,18 @@ public final class ProduceBenchmark extends TwinboxTest {
   private void memory(String name, int rows, int smallRows) throws IOException {
     Result result = produce(rows, smallRows, FAR);
     System.out.printf("%s: %,.0f/s, at most %d MiB%n", name, result.rate(), result.memory());
+  }
+
+  private void beyondMemory(Path cgroup) throws Exception {
+    MemoryLimit limit = new MemoryLimit(cgroup, jdbc, "pubsub_outbox_done_pkey");
+    jdbc.update(
+        """
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT CAST(key AS uuid), 'invoices', 'earlier', '', '1' FROM (%s) AS keys
+        """
+            .formatted(MemoryLimit.EVEN_KEYS),
+        4_500_000);
+    limit.compare(ROWS / 2, () -> produce(ROWS / 2, ROWS, FAR).rate());
   }
 
   /** Runs the job once. The time counts from the request for the first page. */
