@@ -191,7 +191,7 @@ final class ReconciledFolder implements AutoCloseable {
     return has(Balance.Result.NOT_FINAL) || has(Balance.Result.NOTHING_COMPARED);
   }
 
-  private boolean has(Balance.Result result) {
+  boolean has(Balance.Result result) {
     return balances.stream().anyMatch(balance -> balance.result() == result);
   }
 

@@ -41,6 +41,7 @@ class TotalsTest extends TotalsTestBase {
             =1+1      USD       total                               7                         (none)          -7
             cent      EUR       total   12,345,678,901,234,567,890.12  12,345,678,901,234,567,890.13        0.01
             """);
+    assertThat(err.toString()).contains("Find the cause");
     assertThat(Files.readAllLines(csv))
         .containsExactly(
             "\uFEFF\"consumer\",\"totals\",\"result\",\"customer\",\"currency\",\"column\",\"bigquery\",\"postgres\",\"difference\"",
