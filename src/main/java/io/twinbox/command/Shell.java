@@ -10,7 +10,7 @@ public final class Shell {
   private Shell() {}
 
   /**
-   * Returns how a command for a folder begins.
+   * Returns how a command for a folder begins. With env, it also works after kubectl exec.
    *
    * @param ownFolder the one that needs no TWINBOX_TOPIC_DIR
    */
@@ -19,7 +19,7 @@ public final class Shell {
     String java = "java -jar " + (jar.contains(File.pathSeparator) ? "twinbox.jar" : quote(jar));
     return Folders.real(folder).equals(Folders.real(ownFolder))
         ? java
-        : "TWINBOX_TOPIC_DIR=%s %s".formatted(quote(folder), java);
+        : "env TWINBOX_TOPIC_DIR=%s %s".formatted(quote(folder), java);
   }
 
   public static String quote(Object word) {

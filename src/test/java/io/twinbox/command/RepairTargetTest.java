@@ -180,7 +180,8 @@ class RepairTargetTest extends CommandTestBase {
 
     String command = "inbox-replay --reason=reconcile --ids=1";
     assertThat(out.toString())
-        .contains("TWINBOX_TOPIC_DIR='%s' java -jar twinbox.jar %s\n".formatted(folder, command));
+        .contains(
+            "env TWINBOX_TOPIC_DIR='%s' java -jar twinbox.jar %s\n".formatted(folder, command));
     settings.put("twinbox.topic-dir", folder.toString());
     assertThat(run((command + " --yes").split(" "))).isZero();
     assertThat(inbox.queryForObject("SELECT replay FROM inbox_dead", Boolean.class)).isTrue();
