@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class ManyInvoices implements AutoCloseable {
     this.rows = rows;
     this.smallRows = smallRows;
     this.perPage = perPage;
-    bigQuery.addInvoices(1);
+    InvoicesSample.addTo(bigQuery, 1);
     server.createContext("/", this::handle);
     server.setExecutor(threads);
     server.start();

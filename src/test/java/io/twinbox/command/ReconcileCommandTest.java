@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.local.FreePort;
+import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
@@ -112,7 +113,7 @@ class ReconcileCommandTest extends TwinboxTest {
   @Test
   void aQueryThatIsBilledRunsWithinTheLimitOfProduce() {
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
-      bigQuery.addInvoices(20);
+      InvoicesSample.addTo(bigQuery, 20);
 
       reconcile(
           settings()

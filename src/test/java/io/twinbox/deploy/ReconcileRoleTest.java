@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxProcess;
@@ -92,7 +93,7 @@ class ReconcileRoleTest {
     }
 
     try (LocalBigQuery bigQuery = LocalBigQuery.start("my-project")) {
-      bigQuery.addInvoices(3);
+      InvoicesSample.addTo(bigQuery, 3);
       try (TwinboxProcess job =
           TwinboxProcess.java(workload, arguments.toArray(String[]::new))
               .with(rendered.environment(pod))

@@ -2,6 +2,7 @@ package io.twinbox.operate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
@@ -41,7 +42,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   void theAddressInTheReadmeLeadsThroughAnIncidentWithoutAnError() throws IOException {
     browser = Chromium.start();
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
-      bigQuery.addInvoices(0);
+      InvoicesSample.addTo(bigQuery, 0);
       Files.copy(Path.of("topics/invoices/query.sql"), topicDir.resolve("query.sql"));
       createTopicAndSubscription();
       storeIncident();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.errors.Finding;
+import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class ReleasedTopicsTest extends TwinboxTest {
     pubSub.createTopic(PROJECT, "invoices");
     pubSub.createSubscription(PROJECT, "invoices-ledger", "invoices");
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
-      bigQuery.addInvoices(20);
+      InvoicesSample.addTo(bigQuery, 20);
 
       start(
           "produce,dispatch,consume,maintain",

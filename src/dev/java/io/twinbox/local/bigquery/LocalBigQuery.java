@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.twinbox.local.InvoicesSample;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -143,18 +142,6 @@ public final class LocalBigQuery implements AutoCloseable {
                     .replace("(1 rows", "(1 row"))
         .sorted()
         .toList();
-  }
-
-  /** Adds sample rows to {@code billing.invoices}, which is created if it does not exist. */
-  public void addInvoices(int rows) {
-    try {
-      if (!tables.containsKey("billing.invoices")) {
-        createTable("billing", "invoices", Files.readString(InvoicesSample.SCHEMA));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    append("billing", "invoices", InvoicesSample.rows(rows));
   }
 
   private static JsonNode parse(String json) {

@@ -33,7 +33,7 @@ class LocalBigQueryTest {
   @BeforeAll
   static void start() {
     local = LocalBigQuery.start("project");
-    local.addInvoices(ROWS);
+    InvoicesSample.addTo(local, ROWS);
     client =
         BigQueryOptions.newBuilder()
             .setHost(local.url())

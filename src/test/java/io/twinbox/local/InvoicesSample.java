@@ -1,5 +1,7 @@
 package io.twinbox.local;
 
+import io.twinbox.files.TopicFile;
+import io.twinbox.local.bigquery.LocalBigQuery;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.file.Path;
@@ -30,6 +32,14 @@ public final class InvoicesSample {
   /** The first rows, as newline-delimited JSON. */
   public static List<String> rows(int count) {
     return IntStream.range(0, count).mapToObj(InvoicesSample::row).toList();
+  }
+
+  /** Adds the first rows to {@code billing.invoices}, which is created if it does not exist. */
+  public static void addTo(LocalBigQuery bigQuery, int count) {
+    if (bigQuery.tables().stream().noneMatch(table -> table.startsWith("billing.invoices "))) {
+      bigQuery.createTable("billing", "invoices", TopicFile.read(SCHEMA));
+    }
+    bigQuery.append("billing", "invoices", rows(count));
   }
 
   /** The sum of the first rows' totals. */

@@ -80,7 +80,7 @@ public final class LocalRun implements ProjectRun.Guide {
     }
     if (backends.bigQuery != null) {
       rows = wantedRows;
-      backends.bigQuery.addInvoices(rows);
+      InvoicesSample.addTo(backends.bigQuery, rows);
     } else if (dir.endsWith("invoices")) {
       // For another topic, nobody knows what a service would emit.
       rows = wantedRows;
