@@ -65,7 +65,8 @@ public final class QueryText {
     text.append(original, copied, original.length());
     int unknown = code(text.toString()).indexOf("{{");
     if (unknown >= 0) {
-      throw mistake(
+      throw new StartupException(
+          file,
           Finding.line(text, unknown),
           "`{{` does not begin a setting",
           "Write {{name}}, without spaces or a default, and set it in topic.properties.");
@@ -109,17 +110,14 @@ public final class QueryText {
     }
     if (!NAME.matcher(value).matches()) {
       // Without the value, which may be a secret.
-      throw mistake(
+      throw new StartupException(
+          file,
           Finding.line(original, position),
           "the setting %s is %s".formatted(setting, value.isEmpty() ? "missing" : "not a name"),
           "Set it to a name such as shop or my-project.shop, in this folder's topic.properties or as the variable %s."
               .formatted(SettingNames.variable(setting)));
     }
     return value;
-  }
-
-  private StartupException mistake(int line, String problem, String remedy) {
-    return new StartupException(new Finding(file.toString(), line, problem, remedy));
   }
 
   /** Returns an error of this text with the column that it has in the file. Lines are the same. */

@@ -25,6 +25,11 @@ public class StartupException extends RuntimeException {
     this(new Finding(problem, remedy));
   }
 
+  /** For a mistake in a file, which is a path or its name. */
+  public StartupException(Object file, int line, String problem, String remedy) {
+    this(new Finding(file.toString(), line, problem, remedy));
+  }
+
   public List<Finding> findings() {
     return findings;
   }

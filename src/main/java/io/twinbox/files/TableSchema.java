@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.ImmutableList;
-import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,10 +56,9 @@ public final class TableSchema {
   private static StartupException mistake(Path file, int line, String problem) {
     String table = Folders.name(file).replace(".schema.json", "");
     return new StartupException(
-        new Finding(
-            file.toString(),
-            line,
-            problem,
-            "Correct it, or write the file with `bq show --schema %s`.".formatted(table)));
+        file,
+        line,
+        problem,
+        "Correct it, or write the file with `bq show --schema %s`.".formatted(table));
   }
 }

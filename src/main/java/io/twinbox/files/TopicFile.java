@@ -38,15 +38,10 @@ public final class TopicFile {
       return read(file.toString(), in);
     } catch (NoSuchFileException e) {
       throw new StartupException(
-          new Finding(
-              file.toString(), 1, "the file does not exist", "Create it or correct its name."));
+          file, 1, "the file does not exist", "Create it or correct its name.");
     } catch (IOException e) {
       throw new StartupException(
-          new Finding(
-              file.toString(),
-              1,
-              "the file cannot be read (%s)".formatted(e),
-              "Make it readable."));
+          file, 1, "the file cannot be read (%s)".formatted(e), "Make it readable.");
     }
   }
 
@@ -60,8 +55,7 @@ public final class TopicFile {
     byte[] content = in.readNBytes(MAX_MEGABYTES * 1_000_000 + 1);
     if (content.length > MAX_MEGABYTES * 1_000_000) {
       throw new StartupException(
-          new Finding(
-              file, 1, "this file is larger than %d MB".formatted(MAX_MEGABYTES), "Shorten it."));
+          file, 1, "this file is larger than %d MB".formatted(MAX_MEGABYTES), "Shorten it.");
     }
     return content;
   }
@@ -83,7 +77,7 @@ public final class TopicFile {
   public static String decode(String file, byte[] content) {
     // In UTF-16, every space and line break has a zero byte. UTF-8 text has none.
     if (Bytes.contains(content, (byte) 0)) {
-      throw new StartupException(new Finding(file, 1, "this file is saved as UTF-16", REMEDY));
+      throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);
     }
     ByteBuffer bytes = ByteBuffer.wrap(content);
     CharBuffer text = CharBuffer.allocate(content.length);
@@ -91,12 +85,11 @@ public final class TopicFile {
     text.flip();
     if (result.isError()) {
       throw new StartupException(
-          new Finding(
-              file,
-              Finding.line(text, text.length()),
-              "the byte %02X in this line is not UTF-8; the file may be saved as Windows-1252"
-                  .formatted(bytes.get()),
-              REMEDY));
+          file,
+          Finding.line(text, text.length()),
+          "the byte %02X in this line is not UTF-8; the file may be saved as Windows-1252"
+              .formatted(bytes.get()),
+          REMEDY);
     }
     return LONE_CARRIAGE_RETURN
         .matcher(

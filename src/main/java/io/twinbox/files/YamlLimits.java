@@ -45,11 +45,10 @@ public final class YamlLimits {
       check(file, new Parse(LoadSettings.builder().build()).parseString(text));
     } catch (ReaderException e) {
       throw new StartupException(
-          new Finding(
-              file,
-              Finding.line(text, text.indexOf(e.getCodePoint())),
-              "YAML does not allow the character U+%04X".formatted(e.getCodePoint()),
-              "Remove it."));
+          file,
+          Finding.line(text, text.indexOf(e.getCodePoint())),
+          "YAML does not allow the character U+%04X".formatted(e.getCodePoint()),
+          "Remove it.");
     } catch (MarkedYamlEngineException e) {
       // The loader gets no further than this.
     }
@@ -87,6 +86,6 @@ public final class YamlLimits {
   private static StartupException limitExceeded(
       String file, int line, int limit, String what, String remedy) {
     return new StartupException(
-        new Finding(file, line, "this file has more than %d %s".formatted(limit, what), remedy));
+        file, line, "this file has more than %d %s".formatted(limit, what), remedy);
   }
 }

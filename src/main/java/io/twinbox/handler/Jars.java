@@ -37,8 +37,7 @@ final class Jars {
         jars.add(jar.toUri().toURL());
       } catch (IOException e) {
         throw new StartupException(
-            new Finding(
-                jar.toString(), 1, "this file cannot be read as a jar", "Replace or remove it."));
+            jar, 1, "this file cannot be read as a jar", "Replace or remove it.");
       }
     }
     if (jars.isEmpty()) {

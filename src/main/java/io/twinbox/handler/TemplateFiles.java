@@ -177,8 +177,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     } catch (RuntimeException e) {
       int line =
           e instanceof SimpleIllegalSyntaxException at ? Finding.line(text, at.getIndex()) : 1;
-      throw new StartupException(
-          new Finding(file, line, Causes.describe(e), "Correct the template."));
+      throw new StartupException(file, line, Causes.describe(e), "Correct the template.");
     }
     if (file.matches("(?i).*\\.html?") && !Html.is(text)) {
       warnings.add(

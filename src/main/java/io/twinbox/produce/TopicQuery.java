@@ -77,22 +77,20 @@ public final class TopicQuery {
     if (!missing.isEmpty() && !WATERMARK.matcher(code).find()) {
       query.assertSingleSelect();
       throw new StartupException(
-          new Finding(
-              file.toString(),
-              1,
-              "the query does not filter by %s, so each run would read and bill rows outside its time range"
-                  .formatted(missing),
-              "Add a condition such as updated_at >= @since AND updated_at < @until."));
+          file,
+          1,
+          "the query does not filter by %s, so each run would read and bill rows outside its time range"
+              .formatted(missing),
+          "Add a condition such as updated_at >= @since AND updated_at < @until.");
     }
     // BigQuery accepts other whitespace, too.
     int invisible = Invisible.find(code.replaceAll("\\p{Zs}", " "));
     if (invisible >= 0) {
       throw new StartupException(
-          new Finding(
-              file.toString(),
-              query.sql.line(invisible),
-              "BigQuery cannot read " + Invisible.name(code.charAt(invisible)),
-              "Remove it."));
+          file,
+          query.sql.line(invisible),
+          "BigQuery cannot read " + Invisible.name(code.charAt(invisible)),
+          "Remove it.");
     }
     return query;
   }

@@ -1,7 +1,6 @@
 package io.twinbox.local.rows;
 
 import static io.twinbox.local.rows.SourceTables.JSON;
-import static io.twinbox.local.rows.SourceTables.mistake;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,6 +12,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
+import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.rows.Notations.Cell;
 import io.twinbox.local.rows.SourceTables.Row;
@@ -121,7 +121,7 @@ final class CsvFile {
         line = header + (int) csv.getCurrentLineNumber() + 1;
       }
     } catch (IOException | UncheckedIOException e) {
-      throw mistake(
+      throw new StartupException(
           file, line, "the quotes of this row do not match", "Double each quote inside a value.");
     }
     for (Map.Entry<Integer, CSVRecord> record : records.entrySet()) {
@@ -216,7 +216,8 @@ final class CsvFile {
       }
     }
     if (most == 0) {
-      throw mistake(file, 1, "there is no header", "Begin with a line of names: " + names());
+      throw new StartupException(
+          file, 1, "there is no header", "Begin with a line of names: " + names());
     }
   }
 
@@ -226,7 +227,7 @@ final class CsvFile {
     for (String name : record) {
       JsonNode column = byName.get(normalize(name));
       if (column == null ? isMisspelled(name, record) : order.contains(column)) {
-        throw mistake(
+        throw new StartupException(
             file,
             header + 1,
             "%s column `%s`".formatted(column == null ? "unknown" : "duplicate", name),
@@ -261,7 +262,7 @@ final class CsvFile {
 
   private Row readRow(CSVRecord record, int line, List<JsonNode> order, List<Cell> cells) {
     if (order.stream().skip(record.size()).anyMatch(Objects::nonNull)) {
-      throw mistake(
+      throw new StartupException(
           file,
           line,
           "the header has %d columns, and this line only %d".formatted(order.size(), record.size()),
@@ -271,7 +272,7 @@ final class CsvFile {
     for (int i = 0; i < record.size(); i++) {
       JsonNode column = i < order.size() ? order.get(i) : null;
       if (column == null && !unknownColumns.contains(i) && !record.get(i).isBlank()) {
-        throw mistake(
+        throw new StartupException(
             file,
             line,
             "value %d has no column in the header".formatted(i + 1),

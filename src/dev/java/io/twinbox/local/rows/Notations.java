@@ -1,11 +1,11 @@
 package io.twinbox.local.rows;
 
 import static io.twinbox.local.rows.SourceTables.JSON;
-import static io.twinbox.local.rows.SourceTables.mistake;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.twinbox.errors.StartupException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -96,12 +96,13 @@ record Notations(Path file, char separator) {
       if (fitting.isEmpty()) {
         boolean isMixed = one.apply(cell) != null || other.apply(cell) != null;
         String problem = isMixed ? " is not written like the values before it" : " cannot be read";
-        throw mistake(file, cell.line, cell.name() + problem, remedy);
+        throw new StartupException(file, cell.line, cell.name() + problem, remedy);
       }
     }
     for (Cell cell : cells) {
       if (fitting.stream().map(notation -> notation.apply(cell)).distinct().count() > 1) {
-        throw mistake(file, cell.line, cell.name() + " can be read in two ways", remedy);
+        throw new StartupException(
+            file, cell.line, cell.name() + " can be read in two ways", remedy);
       }
       cell.row.put(cell.name(), fitting.get(0).apply(cell));
     }
@@ -181,7 +182,7 @@ record Notations(Path file, char separator) {
     try {
       return JSON.readTree(cell.text);
     } catch (JsonProcessingException e) {
-      throw mistake(
+      throw new StartupException(
           file, cell.line, cell.name() + " is not valid JSON", "Write records and lists as JSON.");
     }
   }

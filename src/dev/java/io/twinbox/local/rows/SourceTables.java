@@ -13,7 +13,6 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import io.twinbox.config.QueryText;
 import io.twinbox.config.TopicSettings;
-import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TableSchema;
@@ -90,7 +89,7 @@ public final class SourceTables {
         create(table, described.get(schema));
         files.computeIfAbsent(table, name -> new ArrayList<>()).add(file);
       } else if (Folders.name(file).matches(".*\\.[ct]sv")) {
-        throw mistake(
+        throw new StartupException(
             file, 1, "no table has this name", "Name it like its DATASET.TABLE.schema.json.");
       }
     }
@@ -116,7 +115,7 @@ public final class SourceTables {
     try {
       bigQuery.createTable(dataset(table), TableName.of(table).table(), columns.toString());
     } catch (RuntimeException e) {
-      throw mistake(
+      throw new StartupException(
           file,
           1,
           e.getMessage(),
@@ -141,7 +140,8 @@ public final class SourceTables {
             bigQuery.append(dataset(table), name, List.of(row.values.toString()));
           }
         } catch (IllegalArgumentException e) {
-          throw mistake(file, row.line, e.getMessage(), "Correct the row, or the schema.");
+          throw new StartupException(
+              file, row.line, e.getMessage(), "Correct the row, or the schema.");
         }
       }
     }
@@ -159,7 +159,7 @@ public final class SourceTables {
     for (JsonNode column : columns) {
       String field = column.path("name").asText();
       if (column.path("mode").asText().equals("REQUIRED") && !row.values.hasNonNull(field)) {
-        throw mistake(file, row.line, field + " is required", "Give it a value.");
+        throw new StartupException(file, row.line, field + " is required", "Give it a value.");
       }
     }
   }
@@ -181,7 +181,7 @@ public final class SourceTables {
       return rows;
     } catch (JsonProcessingException e) {
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
-      throw mistake(
+      throw new StartupException(
           file,
           line,
           e instanceof StreamConstraintsException
@@ -191,9 +191,5 @@ public final class SourceTables {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  static StartupException mistake(Path file, int line, String problem, String remedy) {
-    return new StartupException(new Finding(file.toString(), line, problem, remedy));
   }
 }

@@ -165,8 +165,7 @@ public final class Kustomization {
 
   private StartupException cannotFix(int line, Object why) {
     return new StartupException(
-        new Finding(
-            file.toString(), line, "--fix cannot change this file: " + why, "Edit it yourself."));
+        file, line, "--fix cannot change this file: " + why, "Edit it yourself.");
   }
 
   private int match(int from, String pattern) {
