@@ -69,12 +69,7 @@ public final class TopicFile {
     }
   }
 
-  /**
-   * Decodes content that has been read already.
-   *
-   * @param file names it in errors
-   */
-  public static String decode(String file, byte[] content) {
+  private static String decode(String file, byte[] content) {
     // In UTF-16, every space and line break has a zero byte. UTF-8 text has none.
     if (Bytes.contains(content, (byte) 0)) {
       throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);

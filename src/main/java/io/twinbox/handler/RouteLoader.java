@@ -5,8 +5,6 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.MisnamedFiles;
 import io.twinbox.handler.camel.RouteSource;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +17,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.Resource;
-import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.stereotype.Component;
 
 /** Loads the routes of this process's route sets, and the topic's handler. */
@@ -53,8 +49,8 @@ public class RouteLoader implements CamelContextConfiguration {
       TopicCamel.setUpForConsumer(camel, settings, dataSource);
     }
     for (String set : properties.routes()) {
-      for (Resource file : files(set, "*")) {
-        load(camel, "routes/%s/%s".formatted(set, file.getFilename()));
+      for (String file : files(set, "*")) {
+        load(camel, "routes/%s/%s".formatted(set, file));
       }
     }
     for (Class<?> body : List.of(byte[].class, String.class, ArrayList.class)) {
@@ -95,16 +91,11 @@ public class RouteLoader implements CamelContextConfiguration {
 
   /** Whether Twinbox has a route of this id, which a handler's route would replace. */
   static boolean isOwn(String routeId) {
-    return files("*", routeId).length > 0;
+    return !files("*", routeId).isEmpty();
   }
 
-  private static Resource[] files(String set, String routeId) {
-    try {
-      return new PathMatchingResourcePatternResolver()
-          .getResources("classpath*:routes/%s/%s.camel.yaml".formatted(set, routeId));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static List<String> files(String set, String routeId) {
+    return SqlResources.names("classpath*:routes/%s/%s.camel.yaml".formatted(set, routeId));
   }
 
   private static void load(CamelContext camel, String file) {

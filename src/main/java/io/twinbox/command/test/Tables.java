@@ -5,19 +5,14 @@ import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.operate.SqlOperations;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import javax.sql.DataSource;
 import org.flywaydb.core.api.MigrationVersion;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
-import org.springframework.core.io.Resource;
-import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -37,18 +32,12 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
 
   /** Returns the statements of each of Twinbox's migrations, in their order. */
   public static List<String> migrations() {
-    try {
-      return Arrays.stream(
-              new PathMatchingResourcePatternResolver().getResources("classpath:sql/schema/V*.sql"))
-          .map(Resource::getFilename)
-          .sorted(
-              Comparator.comparing(
-                  name -> MigrationVersion.fromVersion(name.replaceAll("V|__.*", ""))))
-          .map(name -> SqlResources.read("sql/schema/" + name))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return SqlResources.names("classpath:sql/schema/V*.sql").stream()
+        .sorted(
+            Comparator.comparing(
+                name -> MigrationVersion.fromVersion(name.replaceAll("V|__.*", ""))))
+        .map(name -> SqlResources.read("sql/schema/" + name))
+        .toList();
   }
 
   /** Creates what tests ask PostgreSQL. Twinbox's tables must exist. */
