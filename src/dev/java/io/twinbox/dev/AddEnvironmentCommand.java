@@ -1,7 +1,9 @@
 package io.twinbox.dev;
 
+import io.twinbox.command.Shell;
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.config.Edition;
+import io.twinbox.config.SettingNames;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
@@ -87,7 +89,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     out()
         .printf(
             "%nNext, as Twinbox's docs/staging.md describes, fill in both files %s. Then:%n  %s%n",
-            Environment.SETTINGS, TwinboxDev.command("check " + TwinboxDev.quote(project)));
+            Environment.SETTINGS, TwinboxDev.command("check " + Shell.quote(project)));
     return 0;
   }
 
@@ -121,7 +123,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     destinations.forEach(destination -> variables.add(destination.variable()));
     if (destinations.stream().noneMatch(used -> used.setting().equals(Edition.PROVIDER))) {
       // For the first consumer that gets a call.
-      variables.add(Environment.variable(Edition.PROVIDER));
+      variables.add(SettingNames.variable(Edition.PROVIDER));
     }
     String fromTerraform = template("environment.properties");
     return template(Environment.SETTINGS)

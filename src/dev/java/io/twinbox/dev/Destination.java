@@ -2,6 +2,7 @@ package io.twinbox.dev;
 
 import io.twinbox.config.Edition;
 import io.twinbox.config.QueryText;
+import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
@@ -54,7 +55,7 @@ record Destination(Path folder, String setting, String value) {
    */
   boolean isSharedAmong(List<Destination> all) {
     boolean isProvider = setting.equals(Edition.PROVIDER);
-    return variable().equals(Environment.variable(setting))
+    return variable().equals(SettingNames.variable(setting))
         && (isProvider || value.contains("://"))
         && (isProvider && Edition.isCurrent(TopicSettings.read(folder, Map.of()))
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
@@ -63,6 +64,6 @@ record Destination(Path folder, String setting, String value) {
   /** MAIL_URL for provider.url=${MAIL_URL}, and otherwise PROVIDER_URL. */
   String variable() {
     Matcher reference = REFERENCE.matcher(value);
-    return Environment.variable(reference.find() ? reference.group(1) : setting);
+    return SettingNames.variable(reference.find() ? reference.group(1) : setting);
   }
 }

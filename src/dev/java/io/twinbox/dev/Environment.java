@@ -2,6 +2,7 @@ package io.twinbox.dev;
 
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.config.QueryText;
+import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ record Environment(Path dir) {
     lines.stream()
         .map(line -> line.strip().split("=", 2))
         .filter(pair -> pair.length == 2 && !pair[0].startsWith("#"))
-        .forEach(pair -> variables.put(variable(pair[0]), pair[1]));
+        .forEach(pair -> variables.put(SettingNames.variable(pair[0]), pair[1]));
     return variables;
   }
 
@@ -83,7 +83,7 @@ record Environment(Path dir) {
   List<String> datasets(Path query) {
     Map<String, Object> settings = new HashMap<>(variables());
     for (String name : QueryText.settingsIn(query)) {
-      settings.computeIfAbsent(name, key -> variables().get(variable(key)));
+      settings.computeIfAbsent(name, key -> variables().get(SettingNames.variable(key)));
     }
     try {
       QueryText text = new QueryText(query, TopicSettings.read(Folders.above(query), settings));
@@ -109,11 +109,6 @@ record Environment(Path dir) {
     return user.contains(ACCOUNT)
         ? user.replace(ACCOUNT, account).replace("${" + PROJECT + "}", googleProject())
         : account;
-  }
-
-  /** The variable that overrides a setting. */
-  static String variable(String setting) {
-    return setting.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
   }
 
   /** Returns an empty string if the file does not exist. */

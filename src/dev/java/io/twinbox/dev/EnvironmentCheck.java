@@ -4,6 +4,7 @@ import static io.twinbox.dev.Environment.withoutComments;
 
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.config.Edition;
+import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -141,7 +142,7 @@ final class EnvironmentCheck {
     List<Destination> all = destinations(one);
     boolean isAlone = one.others().isEmpty();
     for (Destination used : all) {
-      String name = Environment.variable(used.setting());
+      String name = SettingNames.variable(used.setting());
       String value = one.variables().get(name);
       boolean differs =
           all.stream()
@@ -161,7 +162,7 @@ final class EnvironmentCheck {
   }
 
   private static Finding needsOwnVariable(Destination used, Environment one, boolean isSet) {
-    String name = Environment.variable(used.setting());
+    String name = SettingNames.variable(used.setting());
     String own = Edition.ownVariable(TopicSettings.read(used.folder(), Map.of()), used.setting());
     return finding(
         used.folder().resolve("topic.properties"),

@@ -1,5 +1,6 @@
 package io.twinbox.dev;
 
+import io.twinbox.command.Shell;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -96,7 +97,7 @@ final class InitCommand implements Callable<Integer> {
       templates.writeQuery();
       deployment.addQuery();
     }
-    String folder = TwinboxDev.quote(project);
+    String folder = Shell.quote(project);
     out.printf(
         "%nNext:%n  %s%n  %s%n",
         TwinboxDev.command("test " + folder), TwinboxDev.command("run " + folder));

@@ -3,6 +3,7 @@ package io.twinbox.dev;
 import static java.util.Map.entry;
 
 import io.twinbox.config.Edition;
+import io.twinbox.config.SettingNames;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
@@ -141,7 +142,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     Map<String, String> values =
         Map.ofEntries(
             entry("SCHEMA", SCHEMA),
-            entry("URL", Environment.variable(topic + "." + consumer + ".provider.url")),
+            entry("URL", SettingNames.variable(topic + "." + consumer + ".provider.url")),
             entry("TOPIC", topic),
             entry("CONSUMER", String.valueOf(consumer)),
             entry("SOURCE", "shop." + sqlName(topic)),

@@ -47,11 +47,7 @@ public final class TwinboxDev implements LocalBackends {
         jar.contains(File.pathSeparator)
             ? "twinbox-dev.jar"
             : Path.of(jar).toAbsolutePath().normalize().toString();
-    return "java -jar %s %s".formatted(quote(jar), name);
-  }
-
-  static String quote(Object word) {
-    return Shell.quote(word);
+    return "java -jar %s %s".formatted(Shell.quote(jar), name);
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /** The names of the settings that exist, in every spelling that Spring accepts. */
-final class SettingNames {
+public final class SettingNames {
 
   /** Keyed by their letters alone, which are the same in every spelling. */
   private static final Map<String, String> KNOWN =
@@ -51,7 +51,7 @@ final class SettingNames {
   }
 
   /** The environment variable of a setting. */
-  static String variable(String name) {
+  public static String variable(String name) {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "_");
   }
 

@@ -1,11 +1,11 @@
 package io.twinbox.handler;
 
 import io.twinbox.config.Edition;
+import io.twinbox.config.SettingNames;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** A place where a consumer's routes use a setting that has no default. */
@@ -45,6 +45,6 @@ public record Setting(String name, Path file, int line) {
         name.equals(Edition.PROVIDER)
             ? "Set it in topic.properties. If it is set there, a variable for it is empty."
             : "Set the environment variable %s, or mount a file (docs/call-an-external-service.md)."
-                .formatted(name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")));
+                .formatted(SettingNames.variable(name)));
   }
 }
