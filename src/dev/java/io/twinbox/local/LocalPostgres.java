@@ -8,13 +8,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -23,8 +18,6 @@ public final class LocalPostgres implements AutoCloseable {
 
   public static final String USER = "postgres";
   public static final String PASSWORD = "postgres";
-
-  private static final AtomicInteger DATABASES = new AtomicInteger();
 
   private final Closeable server;
   private final String host;
@@ -130,18 +123,6 @@ public final class LocalPostgres implements AutoCloseable {
 
   public int port() {
     return port;
-  }
-
-  /** Creates a copy of {@code template1} and returns its JDBC URL. */
-  public String createDatabase() {
-    String name = "twinbox_" + DATABASES.incrementAndGet();
-    try (Connection connection = DriverManager.getConnection(url(), USER, PASSWORD);
-        Statement statement = connection.createStatement()) {
-      statement.execute("CREATE DATABASE " + name);
-      return url(name);
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -64,6 +65,8 @@ public abstract class TwinboxTest {
 
   private static final LocalPostgres POSTGRES = startPostgres();
 
+  private static final AtomicInteger DATABASES = new AtomicInteger();
+
   /** Instances that start together share the JVM's Logback, which one at a time may configure. */
   private static final ReentrantLock LOGGING_SETUP = new ReentrantLock();
 
@@ -80,7 +83,7 @@ public abstract class TwinboxTest {
   @BeforeEach
   protected void freshServices() throws IOException {
     topicDir = Files.createTempDirectory("twinbox-topic");
-    databaseUrl = POSTGRES.createDatabase();
+    databaseUrl = createDatabase();
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
     pubSub = LocalPubSub.start();
     channel = ManagedChannelBuilder.forTarget(pubSub.endpoint()).usePlaintext().build();
@@ -160,7 +163,9 @@ public abstract class TwinboxTest {
 
   /** Creates a migrated database and returns its JDBC URL. */
   public static String createDatabase() {
-    return POSTGRES.createDatabase();
+    String name = "twinbox_" + DATABASES.incrementAndGet();
+    new JdbcTemplate(dataSource(POSTGRES.url())).execute("CREATE DATABASE " + name);
+    return POSTGRES.url(name);
   }
 
   public static DataSource dataSource(String url) {
