@@ -1,5 +1,6 @@
 package io.twinbox.local.pubsub;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.Topic;
@@ -27,11 +28,7 @@ public final class LocalPubSub implements AutoCloseable {
   private final Topics topics = new Topics(faults, stats);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread thread = new Thread(work, "local-pubsub-leases");
-            thread.setDaemon(true);
-            return thread;
-          });
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("local-pubsub-leases").build());
   private final Server server;
 
   private LocalPubSub() throws IOException {

@@ -1,6 +1,6 @@
 package io.twinbox.local.rows;
 
-import static io.twinbox.local.rows.SourceTables.JSON;
+import static io.twinbox.local.bigquery.LocalBigQuery.JSON;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

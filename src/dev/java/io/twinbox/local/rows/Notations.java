@@ -1,6 +1,6 @@
 package io.twinbox.local.rows;
 
-import static io.twinbox.local.rows.SourceTables.JSON;
+import static io.twinbox.local.bigquery.LocalBigQuery.JSON;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

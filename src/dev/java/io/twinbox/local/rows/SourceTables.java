@@ -4,10 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
@@ -35,12 +32,6 @@ import java.util.function.Consumer;
  * DATASET.TABLE.csv or DATASET.TABLE.json the rows.
  */
 public final class SourceTables {
-
-  static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .nodeFactory(new JsonNodeFactory(true))
-          .build();
 
   private static final String SCHEMA = ".schema.json";
 
@@ -172,7 +163,7 @@ public final class SourceTables {
   /** Reads a list of objects, or one object after the other. */
   private static List<Row> readJson(Path file) {
     List<Row> rows = new ArrayList<>();
-    try (JsonParser json = JSON.createParser(TopicFile.read(file))) {
+    try (JsonParser json = LocalBigQuery.JSON.createParser(TopicFile.read(file))) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
           rows.add(new Row(json.currentTokenLocation().getLineNr(), json.readValueAsTree()));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.local.bigquery.LocalBigQuery;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
@@ -38,7 +39,7 @@ class CsvFileTest {
   private final List<String> notes = new ArrayList<>();
 
   private static JsonNode column(String name, String type) {
-    return SourceTables.JSON.valueToTree(Map.of("name", name, "type", type));
+    return LocalBigQuery.JSON.valueToTree(Map.of("name", name, "type", type));
   }
 
   private List<String> read(byte[] content) throws IOException {
