@@ -134,7 +134,7 @@ class CamelDefaultsTest {
   void aDataFormatIsAcceptedOnceItIsOnTheClassPath(@TempDir Path jar) throws Exception {
     String steps = "- unmarshal: {base64: {}}\n- to: dataformat:base64:marshal";
     write(steps);
-    assertThat(FolderCheck.check(topicDir, null))
+    assertThat(FolderCheck.check(topicDir, null, warning -> {}))
         .extracting(Finding::toString)
         .first()
         .asString()
@@ -148,7 +148,7 @@ class CamelDefaultsTest {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     try (URLClassLoader image = new URLClassLoader(new URL[] {jar.toUri().toURL()}, before)) {
       Thread.currentThread().setContextClassLoader(image);
-      assertThat(FolderCheck.check(topicDir, null)).isEmpty();
+      assertThat(FolderCheck.check(topicDir, null, warning -> {})).isEmpty();
       assertThat(run(steps).getMessage().getBody(String.class)).isEqualTo("<a>");
     } finally {
       Thread.currentThread().setContextClassLoader(before);

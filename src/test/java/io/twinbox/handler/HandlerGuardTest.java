@@ -49,7 +49,7 @@ class HandlerGuardTest {
   }
 
   private String check() throws Exception {
-    return FolderCheck.check(topicDir, null).stream()
+    return FolderCheck.check(topicDir, null, warning -> {}).stream()
         .map(Finding::toString)
         .collect(Collectors.joining("\n"))
         .replace(topicDir + "/", "");

@@ -51,7 +51,7 @@ class RepositoryRoutesTest {
   @Test
   void topicsPassTheCheck() throws Exception {
     for (Path handler : files("topics")) {
-      assertThat(FolderCheck.check(handler.getParent(), null)).isEmpty();
+      assertThat(FolderCheck.check(handler.getParent(), null, warning -> {})).isEmpty();
     }
   }
 }

@@ -29,11 +29,6 @@ public final class FolderCheck {
 
   private FolderCheck() {}
 
-  /** Checks a folder, and ignores warnings. */
-  public static List<Finding> check(Path topicDir, DataSource database) throws SQLException {
-    return check(topicDir, database, warning -> {});
-  }
-
   /**
    * Returns the mistakes.
    *

@@ -279,7 +279,7 @@ class SqlParameterBinderTest {
               - to: sql:SELECT date_trunc('day', :#at)
               - to: sql:SELECT unnest(:#tags)
         """);
-    assertThat(FolderCheck.check(topicDir, TwinboxTest.dataSource(url)))
+    assertThat(FolderCheck.check(topicDir, TwinboxTest.dataSource(url), warning -> {}))
         .extracting(Finding::remedy)
         .containsExactly(
             "Write `CAST(:#at AS timestamptz)`, or the type that you mean.",
