@@ -75,10 +75,7 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
-    routeVersion =
-        folder.callRoutes().isEmpty()
-            ? null
-            : RouteVersion.of(folder.callRoutes(), folder.callFiles());
+    routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
   }
 

@@ -1,7 +1,10 @@
 package io.twinbox.handler.call;
 
 import com.google.common.hash.Hashing;
+import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.Assignments;
 import io.twinbox.handler.request.IdempotencyKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +29,17 @@ import java.util.zip.ZipFile;
 record RouteVersion(String hash, boolean oneSuffix, String files) {
 
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
+
+  /**
+   * 0.6.0 escapes some bodies differently, which changes a key that is made of the body. The hash
+   * then differs too, so that neither version repeats the other's open call.
+   */
+  static RouteVersion of(ConsumerFolder folder) {
+    RouteVersion version = of(folder.callRoutes(), folder.callFiles());
+    return new Assignments(folder.camel(), Steps.of(folder.callDefinitions())).makesKeyOfOwnBody()
+        ? new RouteVersion(hash(version.hash), version.oneSuffix, version.files)
+        : version;
+  }
 
   /**
    * @param routes call.camel.yaml, and then the further files

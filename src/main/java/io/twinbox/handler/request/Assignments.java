@@ -69,6 +69,12 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     return names;
   }
 
+  /** Whether a step sets the body, and the whole body goes into an idempotency key. */
+  public boolean makesKeyOfOwnBody() {
+    return usedInKeys().contains(BODY)
+        && steps.stream().anyMatch(step -> !Steps.body(step).isEmpty());
+  }
+
   /** Returns the names that pass the test, and those that are made of them. */
   public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();

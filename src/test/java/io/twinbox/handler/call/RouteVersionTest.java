@@ -14,6 +14,8 @@ import java.util.zip.ZipOutputStream;
 import org.apache.camel.CamelContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -44,8 +46,7 @@ class RouteVersionTest {
     MockEnvironment settings =
         new MockEnvironment().withProperty("twinbox.topic-dir", folder.toString());
     try (CamelContext camel = TopicCamel.create(settings, new PGSimpleDataSource())) {
-      ConsumerFolder consumer = new ConsumerFolder(camel, folder);
-      return RouteVersion.of(consumer.callRoutes(), consumer.callFiles());
+      return RouteVersion.of(new ConsumerFolder(camel, folder));
     }
   }
 
@@ -90,6 +91,29 @@ class RouteVersionTest {
         .extracting(RouteVersion::hash)
         .containsOnly(first.hash());
     assertThat(withJar("b", 1_800_000_000_000L)).as("built again").isEqualTo(edited.get(4));
+  }
+
+  /** 0.6.0 does not escape this form, so its key for mia+shop@example.com is another one. */
+  @ParameterizedTest
+  @CsvSource({
+    "'${hash(${body})}', true",
+    "'${hash(${variable.form})}', false",
+    "'${body[id]}', false"
+  })
+  void aCallWhoseKeyIsMadeOfItsBodyHasAnotherVersionThanIn060(String key, boolean differs)
+      throws Exception {
+    String route =
+        """
+        - from:
+            uri: direct:call
+            steps:
+              - setVariable: {name: form, simple: "email=${body[email]}"}
+              - setBody: {simple: "${variable.form}"}
+              - setHeader: {name: Idempotency-Key, simple: "%s"}
+        """
+            .formatted(key);
+
+    assertThat(with("call.camel.yaml", route).hash().equals(of(route))).isEqualTo(!differs);
   }
 
   @Test
