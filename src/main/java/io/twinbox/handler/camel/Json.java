@@ -116,8 +116,10 @@ public final class Json {
   private static boolean areItems(Value value, Place place) {
     boolean areObjects =
         value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");
+    // A whole array can change no more than one JSON value can.
+    boolean areAll = place.after().stripLeading().startsWith("]");
     return place.before().stripTrailing().endsWith("[")
-        && (areObjects || value.source().startsWith("${join("))
+        && (areAll || areObjects || value.source().startsWith("${join("))
         && parse("[" + value.text().replaceFirst(",\\s*\\z", "") + "]").isArray();
   }
 
