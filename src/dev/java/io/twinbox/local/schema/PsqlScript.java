@@ -84,10 +84,12 @@ final class PsqlScript {
     files.forEach(this::add);
   }
 
-  /** Reads another file, and returns its sessions. */
+  /** Reads another file, unless an earlier one has included it, and returns its sessions. */
   List<List<Step>> add(Path file) {
     int first = sessions.size();
-    readSession(file, text(file));
+    if (!includedBy.containsKey(Folders.absolute(file))) {
+      readSession(file, text(file));
+    }
     return List.copyOf(sessions.subList(first, sessions.size()));
   }
 

@@ -64,6 +64,13 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
+  void sampleRowsThatTheTablesIncludeAreLoadedOnce() throws IOException {
+    tables(LINE + "CREATE TABLE item (name text PRIMARY KEY);\n\\ir sample-rows.sql");
+    file("sample-rows.sql", "INSERT INTO item VALUES ('chair')");
+    assertPasses();
+  }
+
+  @Test
   void aSettingOfTheDatabaseReachesTheHandler() throws IOException {
     tables(
         "CREATE SCHEMA app; CREATE TABLE app.line (item text); ALTER DATABASE shop SET search_path = app");
