@@ -34,7 +34,7 @@ class EditionTest extends TwinboxTest {
   void whatCostsMoneyIsANoteInAnOldFolderAndAWarningInANewOne() throws IOException {
     topicFile("topic.properties", PROVIDER);
     assertThat(checkStrictly(0))
-        .containsPattern("note: .*Set twinbox.produce.from")
+        .containsPattern("note: .*Set twinbox.produce.from.*has run already.*1970-01-01T00:00:00Z")
         .containsPattern("note: .*Set twinbox.consume.repeat-call");
 
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
