@@ -6,11 +6,13 @@ import io.twinbox.database.FirstVersion;
 import io.twinbox.errors.DatabaseFailure;
 import io.twinbox.errors.SqlState;
 import io.twinbox.errors.StartupException;
+import io.twinbox.errors.UnreachableException;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -45,6 +47,11 @@ import picocli.CommandLine.ScopeType;
 public final class Commands {
 
   private static final String LOOPBACK = "//127.0.0.1:";
+
+  /** A topic may have had an operation of this name before the command existed. */
+  private static final Set<String> NEWER_THAN_OPERATIONS =
+      Set.of("call-settle", "grant", "restore", "rewind");
+
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
   private static final int UNREACHABLE = 3;
@@ -114,6 +121,9 @@ public final class Commands {
     line.addSubcommand(new InboxRestoreCommand(environment));
     line.addSubcommand(new HistoryCommand(environment, run));
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
+      if (NEWER_THAN_OPERATIONS.contains(file.name())) {
+        line.getCommandSpec().removeSubcommand(file.name());
+      }
       // A topic's operation may be called test. Hawtio has it.
       if (!line.getSubcommands().containsKey(file.name())) {
         line.addSubcommand(file.name(), new OperationCommand(environment, file).spec());
@@ -169,7 +179,7 @@ public final class Commands {
   }
 
   private static int exitCode(Throwable failure) {
-    if (SqlState.isTransient(failure) || failure instanceof Databases.UnreachableException) {
+    if (SqlState.isTransient(failure) || failure instanceof UnreachableException) {
       return UNREACHABLE;
     }
     return SqlState.isDataException(failure) || failure instanceof IllegalArgumentException

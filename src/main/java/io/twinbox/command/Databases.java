@@ -4,6 +4,7 @@ import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.database.OwnSessions;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
+import io.twinbox.errors.UnreachableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -22,21 +23,25 @@ import org.springframework.util.StringUtils;
 /** The databases that a command connects to. The outbox and the inbox may be in different ones. */
 final class Databases {
 
-  /** It has no cause, because that would bring advice about SPRING_DATASOURCE_URL. */
-  static final class UnreachableException extends RuntimeException {
-    UnreachableException(String message) {
-      super(message);
-    }
-  }
-
   private static final String INBOX = "twinbox.reconcile.inbox";
 
   private final Environment environment;
   private final String inboxUrl;
 
   Databases(Environment environment) {
+    this(environment, environment.getProperty(INBOX + ".url", ""));
+  }
+
+  private Databases(Environment environment, String inboxUrl) {
     this.environment = environment;
-    this.inboxUrl = environment.getProperty(INBOX + ".url");
+    this.inboxUrl = inboxUrl;
+  }
+
+  /** A script may set SPRING_DATASOURCE_URL to the consumer's database, which leaves only one. */
+  Databases distinct() {
+    return inboxUrl.equals(environment.getProperty("spring.datasource.url"))
+        ? new Databases(environment, "")
+        : this;
   }
 
   /** Returns the database of SPRING_DATASOURCE_URL. */

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.DatabaseFailure;
 import io.twinbox.errors.StartupException;
+import io.twinbox.errors.UnreachableException;
 import java.nio.file.Path;
 import org.springframework.core.env.Environment;
 
@@ -19,7 +20,7 @@ final class FolderFailure {
       return failure.getMessage();
     }
     if (DatabaseFailure.of(failure, environment).advice() != null
-        || failure instanceof Databases.UnreachableException) {
+        || failure instanceof UnreachableException) {
       Throwables.throwIfUnchecked(failure);
       throw new IllegalStateException(failure);
     }

@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.UnreachableException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ final class LocalRunSettings {
   /** Throws if a command has looked for its run, and found none. */
   static void require(Environment environment) {
     if (environment.containsProperty(MISSING_REASON)) {
-      throw new Databases.UnreachableException(environment.getProperty(MISSING_REASON));
+      throw new UnreachableException(environment.getProperty(MISSING_REASON));
     }
   }
 

@@ -132,7 +132,7 @@ final class OperationCommand implements Callable<Integer> {
       arguments.put(field.name(), argument(given, field));
     }
     boolean commit = given.hasMatchedOption("--yes");
-    Databases databases = new Databases(environment);
+    Databases databases = new Databases(environment).distinct();
     Side chosen = lacksField("database") ? given.matchedOptionValue("--database", null) : null;
     Target target = Target.of(file.name(), arguments, chosen, environment);
     Side side = chosen == null ? target.side() : chosen;
@@ -219,7 +219,7 @@ final class OperationCommand implements Callable<Integer> {
   private void requireClearChoice(Target target, boolean neverRan, Databases databases)
       throws SQLException {
     // An id can name different events in the two.
-    if (isErase()) {
+    if (isErase() && target.side() == Side.inbox) {
       throw new IllegalArgumentException(
           "Two databases are set. Run erase with --database=inbox, and then with --database=outbox.");
     }

@@ -94,6 +94,23 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
+  void aScriptCanStillChooseTheDatabaseWithItsUrl() throws IOException {
+    deadLetter(ownDatabase(), "ledger");
+    settings.put("spring.datasource.url", settings.get(INBOX_URL));
+
+    assertThat(rows("failures", "count")).containsExactly("1");
+    assertThat(repair("erase --ids=E1")).contains("erased");
+  }
+
+  @Test
+  void aTopicWithoutAConsumerErasesInTheOutbox() {
+    ownDatabase();
+    settings.remove("twinbox.consumer");
+
+    assertThat(repair("erase --ids=" + put("personal"))).contains("erased");
+  }
+
+  @Test
   void aRepairFailsIfItsConsumerOrTopicHasNeverRunInTheDatabase() {
     deadLetter(jdbc, "ledger");
     settings.put("twinbox.consumer", "legder");

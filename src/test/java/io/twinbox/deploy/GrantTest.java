@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.dev.TwinboxDev;
+import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
@@ -145,13 +147,23 @@ class GrantTest {
   void aWrongUrlIsRefusedWithoutItsPassword() {
     String url = url();
     for (String wrong :
-        Stream.of("/postgres", "/gone", "x/twinbox", "/twinbox?user=nobody")
+        Stream.of("/postgres", "/gone", "x/twinbox")
             .map(end -> url.replace("/twinbox", end))
             .toList()) {
       assertThat(run(wrong.endsWith("/postgres") ? 2 : 1, GRANT.replace("URL", wrong)))
           .containsAnyOf("use the database twinbox, not postgres", "Cannot connect");
     }
     assertThat(run(2, GRANT.replace("URL", url.replace("s3cret", "s3cret/")))).contains("a URL");
+  }
+
+  @Test
+  void anUnreachableDatabaseHasTheExitCodeOfOtherCommands() {
+    String down = "postgresql://admin:s3cret@127.0.0.1:%d/twinbox".formatted(FreePort.next());
+    for (String url : List.of(down, url() + "?user=nobody")) {
+      assertThat(run(3, GRANT.replace("URL", url)))
+          .contains("Cannot connect", "PGPASSWORD")
+          .doesNotContain("SPRING_DATASOURCE");
+    }
   }
 
   private void migrate() {

@@ -2,6 +2,8 @@ package io.twinbox.local.schema;
 
 import com.google.common.collect.Iterables;
 import io.twinbox.database.SqlResources;
+import io.twinbox.errors.SqlState;
+import io.twinbox.errors.UnreachableException;
 import io.twinbox.files.Folders;
 import io.twinbox.local.schema.PsqlScript.Step;
 import java.io.Console;
@@ -80,9 +82,12 @@ public final class AdminSession implements AutoCloseable {
         return connect(url, login);
       }
       // Without its cause, which may quote the password.
-      throw new IllegalStateException(
+      String problem =
           "Cannot connect: %s%nCheck the URL, the password or PGPASSWORD, and that the Auth Proxy is running."
-              .formatted(e.getMessage().replace(url.parameters(), "")));
+              .formatted(e.getMessage().replace(url.parameters(), ""));
+      throw SqlState.isTransient(e)
+          ? new UnreachableException(problem)
+          : new IllegalStateException(problem);
     }
   }
 
