@@ -116,10 +116,8 @@ public final class Json {
   private static boolean areItems(Value value, Place place) {
     boolean areObjects =
         value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");
-    // A whole array can change no more than one JSON value can.
-    boolean areAll = place.after().stripLeading().startsWith("]");
     return place.before().stripTrailing().endsWith("[")
-        && (areAll || areObjects || value.source().startsWith("${join("))
+        && (areObjects || value.source().startsWith("${join("))
         && parse("[" + value.text().replaceFirst(",\\s*\\z", "") + "]").isArray();
   }
 

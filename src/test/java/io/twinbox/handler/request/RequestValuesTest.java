@@ -113,8 +113,6 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"a": $V}                                         | 0.00000025 | {"a": 2.5E-7}
           body := {"a": $V}                                         | "{\\"b\\": 1}" | {"a": {"b": 1}}
           body := {"a": [${join(',','',$V)}]}                       | [1, 2] | {"a": [1,2]}
-          body := {"a": [$V]}                                       | "1,2"  | {"a": [1,2]}
-          a := $V ;; body := {"a": [ $A ]}                          | "{},{}" | {"a": [ {},{} ]}
           body := {"a": ${variable.sign}1.$V}                       | "05"   | {"a": 1.05}
           setVariable: {name: a, constant: '"a": 1,'} ;; body := {$A "b": 2} | 1 | {"a": 1, "b": 2}
           body := {"a": [1${$V == 1 ? ', 2' : ''}]}                  | 1      | {"a": [1, 2]}
@@ -196,10 +194,8 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"quantity": $V}                     | "1, \\"to\\": \\"kim\\"" | ${body[v]} has no quotes
           body := {"quantity": $V}                     | "kim"        | ${body[v]} has no quotes
           body := {"quantity": $V}                     | ""           | ${body[v]} has no quotes
-          body := [$V, 3]                              | "{},{}"      | ${body[v]} has no quotes
-          body := [0, $V]                              | "1, 2"       | ${body[v]} has no quotes
-          body := {"a": [$V]}                          | "1], \\"to\\": [\\"kim\\"" | ${body[v]} has no quotes
-          body := [[$V]]                               | "1], [2"     | ${body[v]} has no quotes
+          body := [$V]                                 | "{},{}"      | ${body[v]} has no quotes
+          body := [$V]                                 | "1, 2"       | ${body[v]} has no quotes
           body := {"a": [${join(',','',$V)}]}          | ["1], \\"to\\": [\\"kim\\""] | has no quotes
           body := {$V}                                 | "\\"to\\": \\"kim\\"" | ${body[v]} has no quotes
           body := {"dir": "C:\\$V"}                    | "\\"kim"     | backslash right before a value
