@@ -11,8 +11,10 @@ CROSS JOIN LATERAL (
   UNION ALL
   SELECT payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key FROM source_row WHERE line = h.line AND h.seq IS NULL
   OFFSET 0) AS event
--- No earlier delivery to this consumer can have made a call.
-CROSS JOIN LATERAL (SELECT event.attributes - 'outbox_created_at' - 'outbox_doubt' || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes
+-- No earlier delivery to this consumer can have made a call or emitted an event, unless a restore has made it forget that.
+CROSS JOIN LATERAL (
+  SELECT event.attributes - 'outbox_created_at' - CASE WHEN :is_restored THEN '{}' ELSE ARRAY['outbox_doubt'] END
+           || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes
 CROSS JOIN LATERAL (
   SELECT CASE
            WHEN :key_parts = 'attributes.outbox_id' THEN CAST(h.id AS text)

@@ -2,6 +2,10 @@
 -- @limit=50  At most this many groups
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)
+  UNION
+  -- A restore has lost the topic of a consumer that began after the backup.
+  SELECT consumer FROM transactional_inbox_consumer
+  WHERE began_at IS NOT NULL AND consumer NOT IN (SELECT consumer FROM twinbox_consumers('', '', NULL))
 ),
 -- The first of an ordering key holds back the others.
 line AS (

@@ -8,4 +8,6 @@ FROM (SELECT used_by,
       WHERE setting IN ('topic.name', 'twinbox.consume.key')
       GROUP BY used_by) AS known (consumer, topic, key_parts)
 FULL JOIN transactional_inbox_consumer USING (consumer)
+-- Of a consumer that began after the backup, only maintain may be running.
+FULL JOIN (SELECT DISTINCT consumer FROM twinbox_retention WHERE consumer <> '') AS maintained USING (consumer)
 ORDER BY consumer

@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import com.zaxxer.hikari.util.UtilityElf;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.OwnSessions;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
@@ -11,6 +12,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyInputStream;
@@ -56,6 +60,24 @@ final class Databases {
 
   boolean hasSeparateInbox() {
     return StringUtils.hasText(inboxUrl);
+  }
+
+  /** Leaves out the primary database if a handler emits the topic's events in the consumer's. */
+  Databases forTopic() throws SQLException {
+    String topic = environment.getProperty("topic.name", "");
+    if (!hasSeparateInbox() || hasEvents(primary(), topic) || !hasEvents(inbox(), topic)) {
+      return this;
+    }
+    Map<String, Object> own = new HashMap<>(Map.of(INBOX + ".url", ""));
+    for (String name : List.of(".url", ".username", ".password")) {
+      own.put("spring.datasource" + name, environment.getProperty(INBOX + name, ""));
+    }
+    return new Databases(TopicSettings.with(environment, own));
+  }
+
+  private static boolean hasEvents(DataSource outbox, String topic) {
+    return new NamedParameterJdbcTemplate(outbox)
+        .queryForObject(LostEvents.statement("has-topic"), Map.of("topic", topic), Boolean.class);
   }
 
   /** Returns the consumer's database, which may be the primary one. */

@@ -110,11 +110,12 @@ final class HistoryCommand implements Callable<Integer> {
         copy.parameters(environment)
             .addValue("from", Objects.toString(from, "-infinity"), Types.OTHER)
             .addValue("calls_from", calls ? Objects.toString(callsFrom, "infinity") : null);
-    Databases databases = new Databases(environment);
+    Databases databases = new Databases(environment).forTopic();
     try (Connection outbox = databases.primary().getConnection();
         Connection inbox = databases.connectToInbox()) {
       copy.warnIfEmpty(outbox, parameters);
       NamedParameterJdbcTemplate toInbox = InboxCopy.inTransaction(inbox);
+      parameters.addValues(toInbox.queryForMap(History.statement("consumer"), parameters));
       parameters.addValue(
           "waive_until", calls && !takesOver ? endOfWaivers(toInbox, parameters) : "infinity");
       History history = new History(outbox, parameters);
@@ -174,8 +175,7 @@ final class HistoryCommand implements Callable<Integer> {
     if (waiveUntil != null) {
       return waiveUntil.toString();
     }
-    Map<String, Object> consumer = inbox.queryForMap(History.statement("consumer"), parameters);
-    if ((Boolean) consumer.get("is_restored")) {
+    if ((Boolean) parameters.getValue("is_restored")) {
       throw new IllegalStateException(
           """
           This database was restored, so Twinbox cannot tell whether this consumer has had its history before. Events that were published after that get their call.
@@ -183,7 +183,7 @@ final class HistoryCommand implements Callable<Integer> {
           If this is its first history, add --waive-until=%s"""
               .formatted(inbox.queryForObject("SELECT now()", Map.of(), Instant.class)));
     }
-    return Objects.toString(consumer.get("running_since"), "infinity");
+    return Objects.toString(parameters.getValue("running_since"), "infinity");
   }
 
   private void readBigQuery(History history, Path queryDir, boolean isOwn, boolean takesOver)

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
@@ -80,7 +81,8 @@ final class InboxRestoreCommand implements Callable<Integer> {
       String consumer = environment.getRequiredProperty("twinbox.consumer");
       MapSqlParameterSource parameters = parameters(inbox, consumer);
       String topic = (String) parameters.getValue("topic");
-      RestoredDatabase other = inbox.findOutbox(topic, second) == inbox ? null : second;
+      RestoredDatabase found = inbox.findOutbox(topic, second);
+      RestoredDatabase other = found == inbox ? null : second;
       RestoredDatabase outbox = other == null ? inbox : other;
       boolean isHeld = inbox.holds(consumer);
       if (isHeld) {
@@ -94,6 +96,13 @@ final class InboxRestoreCommand implements Callable<Integer> {
       inbox.begin(backup, until);
       if (!isHeld && !copy.requireStoppedOrPaused(inbox.jdbc(), parameters)) {
         copy.warnOfUnknownConsumer();
+      }
+      if (found == null
+          && KeyProperties.OUTBOX_ID.equals(parameters.getValue("key_parts"))
+          && RecordedConsumer.in(inbox).stream().anyMatch(it -> it.name().equals(consumer))) {
+        throw new IllegalStateException(
+            "The outbox of %s is not here, so no lost event can be found. Connect to both databases (docs/restore.md#two-databases). If its events come from other publishers, run restore and resume instead."
+                .formatted(topic));
       }
       copy.warnIfEmpty(outbox.connection(), parameters);
       LostEvents lost =

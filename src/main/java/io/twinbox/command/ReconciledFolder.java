@@ -78,7 +78,7 @@ final class ReconciledFolder implements AutoCloseable {
     if (pairs.isEmpty() && Folders.hasHandler(dir)) {
       notes.add("No amounts were compared, because the folder has no totals (docs/reconcile.md).");
     }
-    Databases databases = new Databases(settings);
+    Databases databases = new Databases(settings).forTopic();
     Instant end = until == null ? Instant.now() : until;
     inbox = databases.connectToInbox();
     try (Connection outbox = databases.primary().getConnection()) {
@@ -159,7 +159,9 @@ final class ReconciledFolder implements AutoCloseable {
     }
     List<ReconciledFolder> path = all.stream().filter(f -> f == this || f.reads(topic)).toList();
     Instant origin = settled.time("origin");
-    if (settled.count("lost") > 0
+    if (settled.is("is_held")) {
+      return "The database is held, and lost events may still take effect. Run restore first.";
+    } else if (settled.count("lost") > 0
         || path.stream().anyMatch(f -> f.openSince.isBefore(balance.until()))) {
       return "Events of this span may still take effect. Repair those that reconcile reports, and run it again.";
     } else if (settled.is("has_source") && path.stream().noneMatch(f -> f.reads(topic))) {

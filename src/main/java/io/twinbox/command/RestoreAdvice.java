@@ -36,7 +36,7 @@ final class RestoreAdvice {
 
   /** Returns the commands in one line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
-    String program = consumer.isCertain() ? programFor(consumer.name()) : PROGRAM;
+    String program = programFor(consumer.isCertain() ? consumer.name() : null, database);
     String restore =
         "%s inbox-restore --backup=%s --stopped=%s --restored %s"
             .formatted(program, database.backup(), database.until(), commit);
@@ -57,7 +57,10 @@ final class RestoreAdvice {
       steps.add(
           "Settle the calls of %s. %s Then run this, and again whenever failures shows more:%n  %s call-settle --made=FILE --others=make %s"
               .formatted(
-                  row.get("consumer"), row.get("advice"), programFor(row.get("consumer")), commit));
+                  row.get("consumer"),
+                  row.get("advice"),
+                  programFor(row.get("consumer"), database),
+                  commit));
     }
   }
 
@@ -73,7 +76,14 @@ final class RestoreAdvice {
     steps.forEach(step -> out.printf("%n- %s%n", step));
   }
 
-  private static String programFor(Object consumer) {
-    return "env TWINBOX_CONSUMER=%s %s".formatted(Shell.quote(consumer), PROGRAM);
+  /**
+   * @param consumer null if the command has to run in its folder
+   */
+  private static String programFor(Object consumer, RestoredDatabase database) {
+    // The outbox's database may have consumers, too.
+    String variables =
+        (database.isSeparateOutbox() ? "TWINBOX_RECONCILE_INBOX_URL= " : "")
+            + (consumer == null ? "" : "TWINBOX_CONSUMER=%s ".formatted(Shell.quote(consumer)));
+    return variables.isEmpty() ? PROGRAM : "env " + variables + PROGRAM;
   }
 }

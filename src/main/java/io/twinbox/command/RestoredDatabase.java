@@ -26,6 +26,7 @@ final class RestoredDatabase implements AutoCloseable {
 
   private final Connection connection;
   private final NamedParameterJdbcTemplate jdbc;
+  private boolean isSeparateOutbox;
   private Hold hold;
   private Instant backup;
   private Instant until;
@@ -42,9 +43,16 @@ final class RestoredDatabase implements AutoCloseable {
 
   /** Returns null if the outbox is in the consumer's database. */
   static RestoredDatabase outboxIfSeparate(Databases databases) throws SQLException {
-    return databases.hasSeparateInbox()
-        ? new RestoredDatabase(databases.primary().getConnection())
-        : null;
+    if (!databases.hasSeparateInbox()) {
+      return null;
+    }
+    RestoredDatabase outbox = new RestoredDatabase(databases.primary().getConnection());
+    outbox.isSeparateOutbox = true;
+    return outbox;
+  }
+
+  boolean isSeparateOutbox() {
+    return isSeparateOutbox;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +81,30 @@ class PostgresPairTest extends CommandTestBase {
     pair("");
     assertThat(reconcile()).isEqualTo(4);
     assertThat(out.toString()).contains("Not final: payouts");
+  }
+
+  @Test
+  void noAmountIsListedForBookingWhileTheDatabaseIsHeld() throws IOException {
+    Path csv = topicDir.resolve("differences.csv");
+    jdbc.execute("SELECT twinbox_check_database(NULL, NULL, 'lost work')");
+
+    run("reconcile", topicDir.toString(), "--csv=" + csv);
+
+    assertThat(csv).content().contains("not listed", "restore").doesNotContain("314.99");
+  }
+
+  @Test
+  void withTwoDatabasesAHandlersEventsAreFoundInTheConsumersOwn() {
+    settings.put("spring.datasource.url", createDatabase());
+    settings.put("twinbox.reconcile.inbox.url", databaseUrl);
+    settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
+    settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
+
+    run("reconcile");
+    assertThat(out.toString()).contains("1  applied");
+
+    settings.put("twinbox.consumer", "new");
+    assertThat(repair("inbox-history")).contains("1 stored");
   }
 
   @Test

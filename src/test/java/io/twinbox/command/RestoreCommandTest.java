@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,69 @@ class RestoreCommandTest extends CommandTestBase {
   }
 
   @Test
+  void aConsumerFromAfterTheBackupIsPausedIfOnlyItsMaintainRuns() throws IOException {
+    jdbc.execute(
+        "INSERT INTO twinbox_retention VALUES ('orders', 'new', '30 days'), ('orders', '', '30 days')");
+    emit("lost");
+
+    repair("restore");
+
+    assertThat(rows("pauses", "name")).containsExactly("new");
+  }
+
+  @Test
+  void failuresShowsAConsumerWhoseTopicTheDatabaseHasForgotten() throws IOException {
+    emit("lost");
+    repair("restore");
+    jdbc.execute(
+        "DELETE FROM twinbox_name; UPDATE transactional_inbox_consumer SET began_at = now()");
+    settings.put("twinbox.consumer", "ledger");
+
+    assertThat(rows("failures", "name")).containsExactly("charges");
+  }
+
+  @Test
+  void inboxRestoreKeepsTheHoldIfItCannotReachTheOutbox() {
+    String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
+
+    assertThat(commit(command)).isOne();
+
+    assertThat(err.toString()).contains("two-databases");
+    assertThat(count("twinbox_hold")).isOne();
+  }
+
+  @Test
+  void theCommandsForAConsumerInTheOutboxsDatabaseLeaveOutTheOtherOne() {
+    emit("lost");
+    settings.put("twinbox.reconcile.inbox.url", createDatabase());
+    settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
+    settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
+
+    assertThat(repair("restore"))
+        .contains("env TWINBOX_RECONCILE_INBOX_URL= TWINBOX_CONSUMER=charges");
+  }
+
+  @Test
+  void aHistoryThatIsRepeatedAfterARestoreKeepsTheDoubtOfLaterEvents() {
+    repair("restore");
+    jdbc.execute(
+        """
+        SELECT outbox_put('orders', 'emitted again by a handler', outbox_doubt(now() - interval '1 hour'));
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
+        SELECT id, topic_name, source, payload_hash, 'm' FROM pubsub_outbox
+        """);
+    settings.put("twinbox.consumer", "new");
+
+    repair("inbox-history");
+
+    assertThat(
+            count(
+                "transactional_inbox_dead_letter WHERE inbox_doubt_since(consumer, attributes, published_at) IS NOT NULL"))
+        .isOne();
+  }
+
+  @Test
   void theHoldStaysUntilEachQueryHasRunAgain() {
     String run =
         """
@@ -170,6 +234,7 @@ class RestoreCommandTest extends CommandTestBase {
   @Test
   void inboxRestoreEndsTheHoldOfItsConsumerAndTheLastOneThatOfDispatch() {
     consumer("ledger", TOPIC);
+    emit("lost");
     String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
     String held =
         "SELECT concat_ws(' ', twinbox_is_held('charges'), twinbox_is_held('ledger'), twinbox_is_held(''))";
