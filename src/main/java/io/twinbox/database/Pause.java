@@ -52,6 +52,9 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private volatile String confirmed;
   private int working;
 
+  /** A hold may end together with the start of a pause, so it lasts until that has been read. */
+  private volatile boolean wasHeld;
+
   /** Ignores a hold. */
   public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
     this(jdbc, part, name, Hold.ignored(jdbc), clock);
@@ -96,6 +99,9 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     synchronized (reading) {
       long now = clock.getAsLong();
       String finished = toConfirm();
+      if (hold.isHeld()) {
+        wasHeld = true;
+      }
       hold.refresh(
           id, beat -> jdbc.sql(REPORT).params(id, part, name, PROCESS, finished, beat).update());
       confirmed = finished;
@@ -104,6 +110,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
       synchronized (this) {
         pause = next;
         readAt = now;
+        wasHeld = false;
       }
       if (hasChanged) {
         log.info("{}", next == null ? "%s of %s is resumed".formatted(part, name) : describe(next));
@@ -124,7 +131,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   }
 
   public synchronized boolean allowsWork() {
-    return pause == null && !hold.isHeld() && !isOlderThan(MAX_AGE);
+    return pause == null && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
   }
 
   public Hold hold() {

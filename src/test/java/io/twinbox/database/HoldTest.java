@@ -1,8 +1,13 @@
 package io.twinbox.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyString;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.spy;
 
 import io.twinbox.testing.TwinboxTest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -67,6 +72,29 @@ class HoldTest extends TwinboxTest {
     jdbc.execute("UPDATE twinbox_database SET timeline = 'earlier'");
 
     assertThat(isHeldAfter(cutOff, "lost nothing")).isTrue();
+  }
+
+  @Test
+  void noWorkBeginsBetweenAHoldAndThePauseThatFollowsIt() {
+    JdbcClient client = spy(JdbcClient.create(jdbc));
+    Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
+    Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
+    isHeldAfter(null, "operator");
+    process.refresh();
+    jdbc.execute(
+        "SELECT twinbox_pause('dispatch', 'orders', 'why'); SELECT twinbox_end_hold(held_at, NULL, 'why') FROM twinbox_hold");
+    List<Boolean> beforeEachStatement = new ArrayList<>();
+    doAnswer(
+            statement -> {
+              beforeEachStatement.add(process.allowsWork());
+              return statement.callRealMethod();
+            })
+        .when(client)
+        .sql(anyString());
+
+    process.refresh();
+
+    assertThat(beforeEachStatement).containsOnly(false);
   }
 
   @Test
