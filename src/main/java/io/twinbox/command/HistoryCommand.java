@@ -218,14 +218,16 @@ final class HistoryCommand implements Callable<Integer> {
     }
     if (doubts.unreadSource() != null) {
       throw new IllegalStateException(
-          "produce may still read rows of the source %s from before --calls-from, and they would get their call again. %s If that source is no longer read, wait until its lookback has passed since --calls-from, and move it to the present:%n  env TWINBOX_SOURCE=%s %s produce-set-watermark --value=%s --reason=history --yes"
+          "produce may still read rows of the source %s from before --calls-from, and they would get their call again. %s If that source is no longer read, wait until its lookback has passed since --calls-from, and move it to the present:%n  %s produce-set-watermark --value=%s --reason=history --yes"
               .formatted(
                   doubts.unreadSource(),
                   hasQuery
                       ? "The query.sql here has another twinbox.source, so let produce catch up first."
                       : RUN_WITH_QUERY,
-                  Shell.quote(doubts.unreadSource()),
-                  Shell.program(TopicSettings.folder(environment), Path.of(".")),
+                  Shell.program(
+                      TopicSettings.folder(environment),
+                      Path.of("."),
+                      "TWINBOX_SOURCE=" + Shell.quote(doubts.unreadSource())),
                   Instant.now()));
     }
     if (!hasQuery && !doubts.hasEvents()) {

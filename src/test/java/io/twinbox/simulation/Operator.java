@@ -61,7 +61,7 @@ final class Operator {
     long before = changes();
     String shown =
         command
-            .replaceFirst("env TWINBOX_TOPIC_DIR=\\S+ ", "")
+            .replaceFirst("(env )?TWINBOX_TOPIC_DIR=\\S+ ", "")
             .replace("java -jar twinbox.jar ", "")
             .replaceAll(" --(reason=\\S+|made=\\S+|yes|json)", "");
     Result result = look(where, command);
