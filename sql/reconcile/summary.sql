@@ -25,13 +25,13 @@ SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
          -- Up to 100 are named; of more, all that are dead or were published in the same time.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)
-         WHEN 'dead letter' THEN concat('inbox-replay --reason=reconcile', CASE WHEN events <= 100
-           THEN ' --ids=' || array_to_string(inbox_spell(:topic, :source, :consumer, :key_parts, dead_letters), ',') END)
+         WHEN 'dead letter' THEN 'inbox-replay --reason=reconcile'
          WHEN 'changed' THEN concat('accept-changed --reason=reconcile', ' --ids=' || ids)
          WHEN 'lost' THEN coalesce('outbox-republish --reason=reconcile --ids=' || ids,
                                    format('outbox-republish --reason=reconcile --since=%s --until=%s',
                                           to_char(first_done, iso), to_char(last_done + interval '1 microsecond', iso)))
-       END AS repair
+       END AS repair,
+       CASE WHEN s.state = 'dead letter' THEN dead_letters END AS dead_letters
 FROM (VALUES ('YYYY-MM-DD"T"HH24:MI:SS.US"Z"')) AS format (iso)
 CROSS JOIN counted AS c
 JOIN states AS s USING (state),

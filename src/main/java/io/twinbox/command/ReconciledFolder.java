@@ -127,7 +127,7 @@ final class ReconciledFolder implements AutoCloseable {
           "Events were followed only as far as Pub/Sub, because the consumer has a key of its own.");
       settled.facts().addValue("consumer", "");
     }
-    Reconciliation reconciliation = new Reconciliation(outbox);
+    Reconciliation reconciliation = new Reconciliation(outbox, inbox);
     Progress read = new Progress(progress);
     if (Folders.hasQuery(dir)) {
       Path query = dir.resolve("query.sql");
