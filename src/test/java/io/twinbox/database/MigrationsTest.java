@@ -65,6 +65,7 @@ class MigrationsTest extends TwinboxTest {
         Flyway.configure()
             .dataSource(dataSource(databaseUrl + "?currentSchema=" + schemas))
             .locations("classpath:sql/schema")
+            .table("twinbox_schema_history")
             .baselineOnMigrate(true)
             .load());
   }
