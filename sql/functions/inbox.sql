@@ -143,10 +143,13 @@ AS $$
   WITH dead AS (
     UPDATE transactional_inbox_dead_letter
     SET due_at = 'infinity',
+        attempts = 0,
+        failures = 0,
         reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
     WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
                           FROM unnest(keys) AS key))
-      AND attempts + failures = 0
+      -- A delivery may have failed while the database was being restored.
+      AND (are_fresh OR attempts + failures = 0)
       AND inbox_has_random_id(attributes)
       AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
       AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL

@@ -98,6 +98,25 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
+  void aLostEventWithoutAKeyIsLeftToAnOperatorAlsoIfItsDeliveryHasFailed() {
+    String id = "01a2c3fb-a820-7e9e-9ff3-5b283f56b6fe";
+    jdbc.execute("INSERT INTO twinbox_restore VALUES (now() - interval '1 hour', now())");
+    jdbc.update(
+        """
+        INSERT INTO transactional_inbox_dead_letter
+          (consumer, idempotency_key, message_id, payload, attributes, published_at, reason, attempts, failures, due_at)
+        VALUES ('ledger', ?, '1', '', json_build_object('outbox_id', CAST(? AS text)), now() - interval '1 minute', 'No such table', 1, 1, now())
+        """,
+        id,
+        id);
+
+    jdbc.queryForMap("SELECT inbox_doubt_copies('ledger', ARRAY[?], true)", id);
+    jdbc.queryForMap("SELECT call_doubt('ledger', ARRAY[?], '23h', false)", id);
+
+    assertThat(count("inbox_message WHERE state = 'dead' AND call_state IS NULL")).isOne();
+  }
+
+  @Test
   void theBackupsTimeIsUnknownIfANewProcessHasWorkedSince() {
     process(true, "");
 
