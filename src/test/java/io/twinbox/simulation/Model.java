@@ -137,7 +137,8 @@ final class Model {
         int times = count.applyAsInt(effect, order.number);
         String why = forbidden.get(new Outcome(effect, order.number));
         if (times > 1) {
-          throw new Violation("Second " + effect, "order %d has %d".formatted(order.number, times));
+          throw new Violation(
+              "Second " + effect, "order %d has had it %d times".formatted(order.number, times));
         }
         if (times == 1 && why != null) {
           throw new Violation("Forbidden " + effect, "order %d %s".formatted(order.number, why));

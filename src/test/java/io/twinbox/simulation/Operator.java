@@ -69,7 +69,7 @@ final class Operator {
     machines.pods.forEach(pod -> pod.heartbeatIsDue = true);
     String error = result.err().lines().reduce(result.out(), (first, last) -> last).strip();
     world.story.tell(
-        "The operator runs `%s` for %s.%s",
+        "The operator runs `%s` in the folder of %s.%s",
         shown,
         where.name,
         hadEffect ? "" : result.exitCode() == 0 ? " It changes nothing." : " It fails: " + error);
@@ -181,7 +181,7 @@ final class Operator {
     String options = " --json --csv=" + Shell.quote(csv) + from;
     Result result = look(pod, "reconcile" + options + (alone ? "" : " " + pod.folder));
     world.story.count(Kind.RECONCILE);
-    world.story.tell("The operator runs `reconcile%s` for %s.", from, pod.name);
+    world.story.tell("The operator runs `reconcile%s` in the folder of %s.", from, pod.name);
     machines.inbox.jdbc.query(
         "SELECT result, since, until FROM reconcile_result WHERE checked_at = now()",
         row -> {

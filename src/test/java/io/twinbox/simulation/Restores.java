@@ -96,7 +96,8 @@ final class Restores {
     }
     world.pass(Duration.ofMinutes(2));
     restored.forEach(database -> database.restore(way == Way.COPY));
-    world.story.tell(Kind.RESTORE, "A %s restores %s.", way, restored);
+    world.story.tell(
+        Kind.RESTORE, "The backup is restored (%s), with all tables of %s.", way, restored);
     world.services.confirmedMails.clear();
     world.produceIsDue = true;
     world.tick();

@@ -45,7 +45,7 @@ final class Run {
   @Override
   public String toString() {
     String all = steps.stream().map(Step::toString).collect(joining(" "));
-    return "%s%nSteps: %s%n%s"
+    return "%s%nTo repeat it in a test: assertHolds(\"%s\");%n%s"
         .formatted(violation == null ? "All rules hold" : violation.getMessage(), all, world.story);
   }
 

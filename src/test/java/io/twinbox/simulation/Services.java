@@ -58,7 +58,7 @@ final class Services implements HttpHandler {
 
   synchronized void carryOut(Effect effect, int order, String key) {
     done.add(new Done(effect, order, key, world.now()));
-    world.story.tell("  The service carries out the %s for order %d.", effect, order);
+    world.story.tell("  The provider carries out the %s for order %d.", effect, order);
   }
 
   @Override

@@ -143,6 +143,11 @@ class SimulationTest {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
+  @Test
+  void aChargeWhoseResponseWasLostIsNotRepeatedOnceItsKeyIsForgotten() {
+    assertHolds("FAIL_AFTER_ACTING EVENT PUBLISH DELIVER:1 DAYS_PASS");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
