@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Handlers that check rows before they write, without a lock. */
 @Tag("slow")
@@ -101,6 +102,9 @@ class SerializableTest extends TwinboxTest {
     jdbc.execute(
         "ALTER DATABASE %s SET default_transaction_isolation = serializable"
             .formatted(jdbc.queryForObject("SELECT current_database()", String.class)));
+    // The test's own queries must not take part in the handlers' conflicts.
+    String readCommitted = "?options=-c%20default_transaction_isolation=read%5C%20committed";
+    jdbc = new JdbcTemplate(dataSource(databaseUrl + readCommitted));
     startPod(1);
     request(25, guest -> "");
 
