@@ -66,7 +66,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws SQLException, IOException, InterruptedException {
-    Databases databases = new Databases(environment);
+    Databases databases = new Databases(environment).distinct();
     requireValidOptions(databases);
     RestoreAdvice advice = new RestoreAdvice(reason);
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());

@@ -169,6 +169,17 @@ class RestoreCommandTest extends CommandTestBase {
   }
 
   @Test
+  void twoSettingsThatNameTheSameDatabaseRestoreItOnce() {
+    emit("lost");
+    settings.put("twinbox.reconcile.inbox.url", databaseUrl);
+    settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
+    settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
+
+    assertThat(repair("restore")).containsOnlyOnce("It has lost");
+    assertThat(count("twinbox_hold")).isZero();
+  }
+
+  @Test
   void aHistoryThatIsRepeatedAfterARestoreKeepsTheDoubtOfLaterEvents() {
     repair("restore");
     jdbc.execute(
