@@ -76,6 +76,7 @@ public abstract class TwinboxTest {
   private PublisherBlockingStub publisher;
   protected JdbcTemplate jdbc;
   protected String databaseUrl;
+  private String databaseName;
   private JdbcTemplate polled;
   private SingleConnectionDataSource polling;
   private final List<ConfigurableApplicationContext> running = new CopyOnWriteArrayList<>();
@@ -84,6 +85,7 @@ public abstract class TwinboxTest {
   protected void freshServices() throws IOException {
     topicDir = Files.createTempDirectory("twinbox-topic");
     databaseUrl = createDatabase();
+    databaseName = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
     pubSub = LocalPubSub.start();
     channel = ManagedChannelBuilder.forTarget(pubSub.endpoint()).usePlaintext().build();
@@ -187,6 +189,9 @@ public abstract class TwinboxTest {
     channel.shutdownNow();
     pubSub.close();
     FileSystemUtils.deleteRecursively(topicDir.toFile());
+    // Otherwise they add up to gigabytes, which Surefire leaves no time to delete.
+    new JdbcTemplate(dataSource(POSTGRES.url()))
+        .execute("DROP DATABASE IF EXISTS " + databaseName + " WITH (FORCE)");
   }
 
   protected void topicFile(String name, String text) throws IOException {
