@@ -3,7 +3,8 @@ SELECT count(*) AS messages,
        CASE
          WHEN l.due_at IS DISTINCT FROM 'infinity' OR l.replay THEN 'take effect when consume starts'
          WHEN c.doubt = 'recent' THEN 'dead letters with a recent call, which may have been made'
-         WHEN c.doubt IN ('old', 'unclear') THEN 'dead letters whose call may have been made: look at the service'
+         WHEN c.doubt = 'old' THEN 'dead letters whose call may have been made: look at the service'
+         WHEN c.doubt = 'unclear' THEN 'dead letters whose call may have been made under another key, or waived: look at the service'
          ELSE 'dead letters for another reason, which inbox-dead shows'
        END AS outcome
 FROM transactional_inbox_dead_letter AS l

@@ -14,7 +14,7 @@ SELECT CASE outcome
          WHEN 'in flight' THEN 'stay in doubt, because they began in the last 10 minutes. Try again later'
          WHEN 'partly done' THEN 'stay in doubt, because a request of each has succeeded. Make the others by hand, and add them to the file'
          WHEN 'unknown keys' THEN format(
-           'stay in doubt, because this consumer does not know the key in these rows of the file: %s. Remove those of other consumers. If an event has yet to come back, see docs/restore.md#rare-cases. If none of the rows is one of these calls, pass --others=make-all',
+           'stay in doubt, because this consumer does not know the key in row %s of the file. If that event has come back under a new id, replace the key with the one that inbox-dead shows. If it has yet to come back, see docs/restore.md#rare-cases. Remove the rows of other consumers, and of events that will not come back',
            (SELECT array_to_string((array_agg(line ORDER BY line))[1 : 10], ', ') || CASE WHEN count(*) > 10 THEN format(' and %s more', count(*) - 10) ELSE '' END
             FROM made WHERE key IS NULL))
          WHEN 'unclear' THEN

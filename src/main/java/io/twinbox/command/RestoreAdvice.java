@@ -22,7 +22,7 @@ final class RestoreAdvice {
 
   void repeatWhatWasLost(Instant backup) {
     steps.add(
-        "If this database has an outbox, have its services emit again what they have emitted since then. After the hold, those events would look new.");
+        "If this database has an outbox, have its services emit again what they have emitted since then. The counts above include those events only then. After the hold, they would look new.");
     steps.add(
         "Repeat the discards, erasures and pauses of that time. In the old database, this lists them:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));

@@ -306,7 +306,7 @@ class RestoreCommandTest extends CommandTestBase {
 
     assertThat(settle("--others=make", key + ";paid\n")).isEqualTo(2);
     assertThat(settle("--others=make", "paid," + key + "\n")).isOne();
-    assertThat(out.toString()).contains("does not know");
+    assertThat(out.toString()).contains("does not know").doesNotContain("make-all");
     assertThat(calls()).containsExactly("a recent");
 
     assertThat(settle("--others=make", "Idempotency key,response\n")).isZero();
