@@ -55,6 +55,31 @@ class OwnRunIT {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void aRestoreCanBeRehearsed(@TempDir Path home) {
+    Path shop = home.resolve("shop");
+    run(0, home, "init", "shop");
+    String[] emit = {
+      "emit",
+      "orders",
+      "{\"id\": \"A\", \"amount\": 1}",
+      "--attribute=type=created",
+      "--event-key=A"
+    };
+
+    try (TwinboxProcess local = TwinboxProcess.devJar("run").in(shop).start()) {
+      awaitOutput(local, "Ctrl-C");
+      run(0, shop, "rewind", "--save");
+      String id = run(0, shop, emit);
+      run(0, shop, "rewind");
+
+      assertThat(run(0, shop, "sql", "SELECT id FROM pubsub_outbox")).doesNotContain(id.strip());
+      assertThat(run(0, shop, emit)).isEqualTo(id);
+      assertThat(run(0, shop, "restore", "--reason=test", "--yes")).contains("The hold has ended");
+    }
+  }
+
   private static void awaitOutput(TwinboxProcess run, String... texts) {
     await()
         .atMost(PATIENCE)

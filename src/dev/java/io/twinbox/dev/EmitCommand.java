@@ -36,15 +36,21 @@ final class EmitCommand implements Callable<Integer> {
   @Option(names = "--ordering-key", description = "Events with the same key stay in order")
   private String orderingKey;
 
+  @Option(
+      names = "--event-key",
+      description = "The same key gives the same event, with the same id")
+  private String eventKey;
+
   @Override
   public Integer call() throws SQLException {
     try (Connection database = project.connect();
         PreparedStatement put =
-            database.prepareStatement("SELECT outbox_put(?, ?, CAST(? AS jsonb), ?)")) {
+            database.prepareStatement("SELECT outbox_put(?, ?, CAST(? AS jsonb), ?, ?)")) {
       put.setString(1, topic);
       put.setString(2, payload);
       put.setString(3, new ObjectMapper().valueToTree(attributes).toString());
       put.setString(4, orderingKey);
+      put.setString(5, eventKey);
       try (ResultSet event = put.executeQuery()) {
         event.next();
         spec.commandLine().getOut().println(event.getString(1));
