@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Event keys are the order numbers 1 to 4. Stored message 1 is order 3, and 2 is order 4. */
+@Tag("slow")
 class AmbiguousIdsTest extends CommandTestBase {
 
   @BeforeEach

@@ -32,6 +32,7 @@ import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
 /** The commands of twinbox-dev.jar. */
+@Tag("slow")
 class DevCommandsTest implements LocalBackends {
 
   private static final TwinboxDev POSTGRES = new TwinboxDev();
@@ -155,7 +156,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void aWarningFailsOnlyStrictTestsAndANoteFailsNothing() throws IOException {
     initWithQuery();
     Files.writeString(
@@ -173,7 +173,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void whatInitAndAddWriteAndOurOwnProjectsPassTheJobThatInitWrites() throws IOException {
     initWithQuery();
     run(0, "add stock audit --project DIR");
@@ -193,7 +192,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void aProjectMayHaveAnyPathAndFilesThatEmacsHasOpen() throws IOException {
     project = project.resolve("50% feature%2Fx a+b#c?d&e=f;g,h*[i]{j}");
     initWithQuery();
@@ -211,7 +209,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void aMistakeNamesItsFileAndTheOtherFoldersAreStillTested() throws IOException {
     String deep = "- " + "[".repeat(20_000) + "]".repeat(20_000);
     Map<String, String> mistakes =
@@ -344,7 +341,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void totalsThatCannotBeComparedAreReported() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), project);
     Path inPostgres = project.resolve("ledger.totals.postgres.sql");
@@ -399,7 +395,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void whatTheLocalBigQueryLacksIsNotedAndItsTestsAreSkipped() throws IOException {
     givenTest(
         """
@@ -423,7 +418,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void withoutALocalBigQueryTestsAreSkippedUnlessGooglesIsAskedFor() throws IOException {
     initWithQuery();
     // Keeps a developer's own project out of this test.
@@ -441,7 +435,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void totalsMayUseAllOfBigQueryButMayNotBeAScript() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), project);
     Path totals = project.resolve("ledger.totals.bigquery.sql");
@@ -460,7 +453,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void aTableWithoutASchemaIsNotedUnlessItsNameSeemsMisspelled() throws IOException {
     initWithQuery();
 
@@ -471,7 +463,6 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  @Tag("slow")
   void givenRowsThatProductionWouldNotReadGetAWarning() throws IOException {
     givenTest(
         """

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Erasure, and that the repairs of a topic leave the rows of others alone. */
+@Tag("slow")
 class EraseTest extends CommandTestBase {
 
   @BeforeEach

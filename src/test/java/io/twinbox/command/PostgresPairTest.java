@@ -6,11 +6,13 @@ import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** A pair whose sides are both in PostgreSQL. Two payouts were booked, and one was paid. */
+@Tag("slow")
 class PostgresPairTest extends CommandTestBase {
 
   @BeforeEach

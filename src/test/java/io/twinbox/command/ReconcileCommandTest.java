@@ -21,6 +21,7 @@ import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.StringUtils;
 import picocli.CommandLine;
 
+@Tag("slow")
 class ReconcileCommandTest extends TwinboxTest {
 
   private static final String FROM = "2026-01-01T00:00:00Z";
@@ -250,7 +251,6 @@ class ReconcileCommandTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("slow")
   void moreEventsThanFitIntoMemoryAreFollowedWithoutTemporaryFiles() {
     jdbc.execute(
         """

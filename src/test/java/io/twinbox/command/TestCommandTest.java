@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.env.MapPropertySource;
@@ -24,6 +25,7 @@ import org.xml.sax.InputSource;
 import picocli.CommandLine;
 
 /** What the author of a topic's tests sees. */
+@Tag("slow")
 class TestCommandTest {
 
   private static final String DATABASE = emptyDatabase();

@@ -3,10 +3,12 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.database.SqlResources;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Events and messages that a wrong clock has made due far in the future. */
+@Tag("slow")
 class WrongClockTest extends CommandTestBase {
 
   @Test

@@ -20,6 +20,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** If Twinbox cannot start, it logs one message that explains why, without a stack trace. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class SettingsTest {
 
   private static final Map<String, String> GOOD =
@@ -168,7 +169,6 @@ class SettingsTest {
   }
 
   @Test
-  @Tag("slow")
   void aProcessWithoutGoogleCredentialsExits() {
     Map<String, String> variables = new HashMap<>(GOOD);
     variables.remove("PUBSUB_EMULATOR_HOST");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many of the pool's connections the messages of a process get. */
+@Tag("slow")
 class ConnectionsTest extends TwinboxTest {
 
   private void publish(int from, int to) {

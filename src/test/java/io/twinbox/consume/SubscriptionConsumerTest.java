@@ -35,10 +35,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
+@Tag("slow")
 class SubscriptionConsumerTest extends TwinboxTest {
 
   @Test
-  @Tag("slow")
   void aMissingSubscriptionIsReportedAndReadOnceItExists() {
     pubSub.createTopic(PROJECT, TOPIC);
     ConfigurableApplicationContext twinbox = start("consume");
@@ -70,7 +70,6 @@ class SubscriptionConsumerTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("slow")
   void streamsThatKeepClosingAreReportedUntilOneDelivers() {
     createTopicAndSubscription();
     pubSub.faults().closeStreams(io.grpc.Status.RESOURCE_EXHAUSTED.withDescription("No quota"));

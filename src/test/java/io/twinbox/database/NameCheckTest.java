@@ -11,12 +11,14 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.mock.env.MockEnvironment;
 
+@Tag("slow")
 class NameCheckTest extends TwinboxTest {
 
   private void check(String... changes) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.yaml.snakeyaml.Yaml;
 
+@Tag("slow")
 class AlertsTest extends TwinboxTest {
 
   private static final Path RULES = Path.of("k8s/alerts/rules.yaml");
@@ -29,7 +30,6 @@ class AlertsTest extends TwinboxTest {
       Pattern.compile("\\b(twinbox|camel|hikaricp)_[a-z_]+(?=[{)\\[])");
 
   @Test
-  @Tag("slow")
   void eachAlertFiresWhenItShould() throws Exception {
     assumeTrue(Programs.isInstalled("promtool"), "promtool is not installed");
     Map<String, Object> resource = new Yaml().load(Files.readString(RULES));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Staging and production from one project. */
+@Tag("slow")
 class EnvironmentsTest {
 
   private static final TwinboxDev DEV = new TwinboxDev();
@@ -54,7 +55,6 @@ class EnvironmentsTest {
   }
 
   @Test
-  @Tag("slow")
   void nothingOfOneEnvironmentAppearsInTheOther() throws IOException {
     addStaging();
     run(0, "add stock purchasing --project DIR");
@@ -95,7 +95,6 @@ class EnvironmentsTest {
   }
 
   @Test
-  @Tag("slow")
   void addingAnEnvironmentChangesNoneOfProductionsManifests() throws IOException {
     Rendered before = Rendered.from(project.resolve("deploy"));
 
@@ -105,7 +104,6 @@ class EnvironmentsTest {
   }
 
   @Test
-  @Tag("slow")
   void checkAndTestPassWithTwoEnvironmentsAndASettingInTheQuery() throws IOException {
     addStaging();
     run(0, "add stock purchasing --query --project DIR");

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs provision.sh with stand-ins for gcloud, bq and sleep. The real ones are not on its path. */
+@Tag("slow")
 class ProvisionTest {
 
   /** Time passes only in sleep. Each further account takes $DELAY seconds more to become usable. */

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /** The deployment of examples/shop: its overlays, and its use of the Terraform module. */
+@Tag("slow")
 class ShopManifestsTest {
 
   private static Rendered shop;

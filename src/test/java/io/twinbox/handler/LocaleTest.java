@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.testing.TwinboxTest;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LocaleTest extends TwinboxTest {
 
   /** The build runs tests with ASCII as the JVM's encoding. */

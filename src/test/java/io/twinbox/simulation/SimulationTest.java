@@ -74,48 +74,57 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void reconcilePrintsNoReplayOfAnEventThatHasComeBackUnderAnotherId() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW RECONCILE:20");
   }
 
   @Test
+  @Tag("slow")
   void aReplayOfAllDeadLettersLeavesOutSuchAnEvent() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW REPLAY_ALL");
   }
 
   @Test
+  @Tag("slow")
   void aReplayOfAllDeadLettersRepeatsNoCallWhoseNewKeyARestoreHasLost() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
   }
 
   @Test
+  @Tag("slow")
   void inboxRestoreFindsTheEventsOfAHandlerInTheConsumersOwnDatabase() {
     assertHolds("TWO_DATABASES CRASH_AFTER_REQUEST:285 EVENT FLOW BACK_UP FLOW RESTORE");
   }
 
   @Test
+  @Tag("slow")
   void reconcileFindsWhatAConsumerLacksThatWasResumedWithoutItsEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT FLOW RESTORE:82");
   }
 
   @Test
+  @Tag("slow")
   void aRefusedHistoryPrintsTheCommandThatRetiresARenamedSource() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   @Test
+  @Tag("slow")
   void anErasedEventDoesNotMoveTheStartOfALaterConsumer() {
     assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
     assertHolds("ROW FLOW ADD_LEDGER ERASE RECONCILE");
   }
 
   @Test
+  @Tag("slow")
   void anOldRowOfAQuietTableIsNoDifferenceWhileItsEventWaits() {
     assertHolds("MINUTES_PASS:2 PRODUCE LATE_ROW MINUTES_PASS:1 PRODUCE PUBLISH RECONCILE:16");
   }
 
   @Test
+  @Tag("slow")
   void aCorrectionFromTheCsvFileIsTheOnlyBooking() {
     Run run = run(Step.parse("LATE_ROW PRODUCE ERASE FLOW RECONCILE REPUBLISH FLOW"));
 
@@ -124,26 +133,31 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void anErasureDuringAHoldDoesNotHideThatAConsumerIsNew() {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
   @Test
+  @Tag("slow")
   void anErasedEventDoesNotKeepANewConsumerFromItsHistory() {
     assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
   }
 
   @Test
+  @Tag("slow")
   void aHistoryThatIsRepeatedAfterARestoreWaivesNoLaterEvent() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
   @Test
+  @Tag("slow")
   void withTwoDatabasesReconcilePrintsNoIdThatIsAlsoAnEventsKey() {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
   @Test
+  @Tag("slow")
   void aChargeWhoseResponseWasLostIsNotRepeatedOnceItsKeyIsForgotten() {
     assertHolds("FAIL_AFTER_ACTING EVENT PUBLISH DELIVER:1 DAYS_PASS");
   }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.testing.TwinboxTest;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What operators of 0.1.0 have in scripts, as its docs show it. */
+@Tag("slow")
 class FirstVersionScriptsTest {
 
   private static JdbcTemplate jdbc;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A test with several runs reads as production does, and finds keys that lose or repeat events. */
+@Tag("slow")
 class RunsTest {
 
   private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("local");
@@ -131,7 +132,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void aSumOfTheRowsAfterSinceFailsEvenIfTheTestExpectsItsResult() throws Exception {
     String query =
         """
@@ -143,7 +143,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void aSumOfAllRowsWithAVersionPasses() throws Exception {
     String query =
         """
@@ -157,7 +156,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void aRowThatIsUpdatedInPlaceNeedsAVersion() throws Exception {
     String test =
         HOURS_APART
@@ -168,7 +166,6 @@ class RunsTest {
   }
 
   @ParameterizedTest
-  @Tag("slow")
   @ValueSource(
       strings = {
         "GENERATE_UUID()",
@@ -186,7 +183,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void theCurrentTimeInAPayloadIsAFault() throws Exception {
     String query = ROWS.formatted("id").replace("amount)", "amount, CURRENT_DATE AS today)");
     assertThat(mistakes(query, WITH_AND_WITHOUT_RUNS))
@@ -194,7 +190,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void aJoinOrAHandlerThatGivesAKeyTwoPayloadsFailsWithRunsAndIsAWarningWithout() throws Exception {
     Files.writeString(
         consumer.resolve("book.sql"),
@@ -216,7 +211,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void aMonthThatEndsBringsNewEventsWithoutAFault() throws Exception {
     String query =
         ROWS.formatted("id") + "AND LAST_DAY(DATE(loaded_at)) < CURRENT_DATE('Europe/Berlin')";
@@ -232,7 +226,6 @@ class RunsTest {
   }
 
   @Test
-  @Tag("slow")
   void mistakesInRunsAreNamedWithTheirLine() throws Exception {
     List<Result> results =
         run(

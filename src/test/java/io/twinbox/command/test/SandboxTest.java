@@ -13,12 +13,14 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.apache.camel.Exchange;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 
 /** What {@code test}, {@code check} and {@code rehearse} let a handler do to the database. */
+@Tag("slow")
 public class SandboxTest extends TwinboxTest {
 
   private static final String INSERT = "INSERT INTO effect VALUES ('committed')";
