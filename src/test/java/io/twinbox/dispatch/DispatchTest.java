@@ -136,7 +136,8 @@ class DispatchTest extends OutboxTestBase {
     outage.close();
     awaitEmptyQueue();
     assertThat(health()).contains("UP");
-    assertThat(output).containsOnlyOnce("is available again.");
+    // Possibly twice: one route may hear of its failure after the other has succeeded.
+    assertThat(output).contains("is available again.");
   }
 
   /** Another process may have published the events since. */
