@@ -2,12 +2,13 @@ package io.twinbox.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -84,8 +85,9 @@ class ConsumeOneByOneTest extends ConsumeSpec {
   }
 
   @Test
-  void anOutageDuringTheLastAttemptOfAStoredMessageDoesNotCount() throws Exception {
-    double failures = failuresToStore();
+  @ExtendWith(OutputCaptureExtension.class)
+  void anOutageDuringTheLastAttemptOfAStoredMessageDoesNotCount(CapturedOutput log)
+      throws Exception {
     String database = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
     try (Connection gate = closedGate();
         Connection admin = dataSource(databaseUrl.replace(database, "postgres")).getConnection();
@@ -102,7 +104,9 @@ class ConsumeOneByOneTest extends ConsumeSpec {
           "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '%s' AND application_name = 'twinbox'"
               .formatted(database));
       try {
-        eventually().until(() -> failuresToStore() > failures);
+        // A worker has tried in vain to record the failure.
+        eventually()
+            .untilAsserted(() -> assertThat(log).containsPattern("consume-\\d+].*Retrying"));
       } finally {
         statement.execute("ALTER DATABASE " + database + " ALLOW_CONNECTIONS true");
       }
@@ -110,14 +114,6 @@ class ConsumeOneByOneTest extends ConsumeSpec {
 
     eventually().until(() -> count("effect") + count("inbox_dead") == 1);
     assertThat(effects()).containsExactly("gated");
-  }
-
-  private double failuresToStore() {
-    return running().stream()
-        .map(pod -> pod.getBean(MeterRegistry.class).get("camel.exchanges.failed"))
-        .flatMap(meter -> meter.tag("routeId", "dead-letter").counters().stream())
-        .mapToDouble(Counter::count)
-        .sum();
   }
 
   @Test
