@@ -17,4 +17,9 @@ public final class Patience {
   public static ConditionFactory eventually() {
     return await().atMost(LIMIT).pollInterval(Duration.ofMillis(20));
   }
+
+  /** A JVM starts on one thread, which gets a small share of a busy machine. */
+  public static ConditionFactory whileAProcessStarts() {
+    return await().atMost(LIMIT.multipliedBy(4)).pollInterval(Duration.ofMillis(100));
+  }
 }

@@ -1,7 +1,5 @@
 package io.twinbox.testing;
 
-import static org.awaitility.Awaitility.await;
-
 import io.twinbox.local.FreePort;
 import java.io.File;
 import java.io.IOException;
@@ -161,9 +159,7 @@ public final class TwinboxProcess implements AutoCloseable {
                 URI.create("http://127.0.0.1:%d/actuator/health/readiness".formatted(port)))
             .timeout(Duration.ofSeconds(5))
             .build();
-    await()
-        .atMost(Duration.ofMinutes(3))
-        .pollInterval(Duration.ofMillis(50))
+    Patience.whileAProcessStarts()
         .ignoreExceptionsInstanceOf(IOException.class)
         .failFast(
             () -> {

@@ -7,6 +7,7 @@ import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -308,6 +309,8 @@ class RollingUpgradeTest extends TwinboxTest {
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-jar",
                 jar.toString())
             .redirectErrorStream(true)
@@ -332,7 +335,7 @@ class RollingUpgradeTest extends TwinboxTest {
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     URL readiness =
         URI.create("http://127.0.0.1:%d/actuator/health/readiness".formatted(port)).toURL();
-    eventually()
+    Patience.whileAProcessStarts()
         .ignoreExceptionsInstanceOf(IOException.class)
         .failFast(output.toString(), () -> !process.isAlive())
         .until(() -> readiness.openStream().read() >= 0);
