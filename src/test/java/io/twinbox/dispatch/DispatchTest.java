@@ -43,7 +43,6 @@ class DispatchTest extends OutboxTestBase {
               "twinbox.dispatch.max-attempts=3",
               "twinbox.dispatch.poll-interval=20ms",
               "twinbox.dispatch.retry-interval=100ms",
-              "twinbox.dispatch.claim-timeout=9s",
               "logging.level.io.twinbox=INFO");
     }
   }

@@ -53,7 +53,6 @@ abstract class OutboxTestBase extends TwinboxTest {
   /** Starts a dispatcher as a separate process. */
   TwinboxProcess dispatcher(String name) {
     return configure(TwinboxProcess.classes(name), "dispatch")
-        .with("TWINBOX_DISPATCH_CLAIM_TIMEOUT", "15s")
         .with("TWINBOX_DISPATCH_RETRY_INTERVAL", "100ms")
         .start();
   }
