@@ -129,7 +129,14 @@ class DispatchTest extends OutboxTestBase {
     eventually().until(() -> outage.hits() > 2);
     assertThat(dispatcher.getBean(MeterRegistry.class).get("twinbox.pubsub.up").gauge().value())
         .isZero();
-    assertThat(output).containsOnlyOnce("Events are held.").doesNotContain("\tat ");
+    eventually().until(() -> output.toString().contains("Events are held."));
+    String log = output.toString();
+    // A call that runs out of time is another problem, after which the outage is logged again.
+    List<String> held = log.lines().filter(line -> line.contains("Events are held.")).toList();
+    long timeouts =
+        held.stream().filter(line -> line.matches(".*(DEADLINE_EXCEEDED|took too long).*")).count();
+    assertThat(held).hasSizeLessThanOrEqualTo(1 + 2 * (int) timeouts);
+    assertThat(log).doesNotContain("\tat ");
     assertThat(count("pubsub_outbox_queue WHERE attempts = 0")).isEqualTo(20);
 
     outage.close();
@@ -187,17 +194,23 @@ class DispatchTest extends OutboxTestBase {
 
   @Test
   void aLostDatabaseConnectionLosesNoEvent() {
-    LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
+    LocalPubSubFaults.Hold plain =
+        pubSub.faults().holdPublishWhen(message -> message.getOrderingKey().isEmpty());
+    LocalPubSubFaults.Hold ordered =
+        pubSub.faults().holdPublishWhen(message -> !message.getOrderingKey().isEmpty());
     insert(10, null);
     insert(10, "a");
-    eventually().until(() -> calls.calls() >= 2);
+    eventually().until(() -> plain.calls() >= 1 && ordered.calls() >= 1);
 
     jdbc.execute(
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
             + " WHERE datname = current_database() AND pid <> pg_backend_pid()");
-    calls.close();
+    plain.close();
+    ordered.close();
 
     awaitEmptyQueue();
+    // The calls that were held are answered on threads of their own.
+    eventually().until(() -> publications().values().stream().allMatch(times -> times >= 2));
     assertThat(publications())
         .hasSize(20)
         .allSatisfy((id, times) -> assertThat(times).isEqualTo(2));
