@@ -547,7 +547,7 @@ abstract class ConsumeSpec extends TwinboxTest {
     publish(texts.stream().map(text -> message(text, key(text), "")).toList());
 
     eventually().until(() -> count("effect") == 100 && count("inbox_dead") == 12);
-    assertThat(backlog()).isZero();
+    awaitBacklog();
     assertThat(count("inbox_dead WHERE attempts = 3")).isEqualTo(12);
     assertThat(count("inbox_dead WHERE last_error LIKE '%fails on purpose%'")).isEqualTo(9);
   }
@@ -595,6 +595,7 @@ abstract class ConsumeSpec extends TwinboxTest {
             .toList());
 
     eventually().until(() -> count("inbox_dead WHERE key = 'unknown'") == 1 && backlog() == 0);
+    eventually().until(() -> count("effect") >= 3);
     assertThat(effects()).containsExactly("answered", "charged", "declined");
     assertThat(count("transactional_inbox_call")).isOne();
   }
@@ -612,7 +613,7 @@ abstract class ConsumeSpec extends TwinboxTest {
     }
     publish("event", attributes);
 
-    awaitBacklog();
+    eventually().until(() -> count("effect") >= 1 && backlog() == 0);
     assertThat(effects()).containsExactly("event");
   }
 

@@ -221,6 +221,7 @@ class SubscriptionConsumerTest extends TwinboxTest {
             .toList());
 
     eventually().until(() -> count("inbox_dead WHERE holds_back = 0") == 1 && backlog() == 0);
+    eventually().until(() -> count("effect") >= 1);
     assertThat(effects()).containsExactly("paid");
     assertThat(log.toString().lines().filter(line -> line.contains("has no message ordering")))
         .hasSize(ordered ? 0 : 1);
