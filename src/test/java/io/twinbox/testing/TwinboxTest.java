@@ -63,6 +63,10 @@ public abstract class TwinboxTest {
   protected static final String TOPIC_PATH = "projects/promises/topics/orders";
   protected static final String SUBSCRIPTION_PATH = "projects/promises/subscriptions/orders-ledger";
 
+  /** A setting for tests without an outage, in which a stall must not look like one. */
+  protected static final String PATIENT_POOL =
+      "spring.datasource.hikari.connection-timeout=" + Patience.LIMIT.toMillis();
+
   private static final LocalPostgres POSTGRES = startPostgres();
 
   private static final AtomicInteger DATABASES = new AtomicInteger();

@@ -67,7 +67,11 @@ class AtMostOnceTest extends TwinboxTest {
         """);
     createTopicAndSubscription();
     for (int pod = 0; pod < 2; pod++) {
-      start("consume", "provider.url=" + service.url(), "twinbox.consume.repeat-call=0s");
+      start(
+          "consume",
+          "provider.url=" + service.url(),
+          "twinbox.consume.repeat-call=0s",
+          PATIENT_POOL);
     }
   }
 
@@ -258,6 +262,9 @@ class AtMostOnceTest extends TwinboxTest {
     respond(200, "unusable");
     mail("first");
     eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 1") == 1);
+    // Otherwise its retries would go on during the next test.
+    jdbc.update("UPDATE transactional_inbox_dead_letter SET attempts = 10");
+    awaitDead(1);
 
     assertThat((String) onlyGroup().get("error")).contains("mail_response_check");
     assertThat(service.requests()).hasSize(1);
