@@ -25,18 +25,24 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("slow")
 class PatientSocketFactoryTest extends TwinboxTest {
 
-  private static final String PATIENCE =
-      "?socketFactory=%s&socketFactoryArg=1".formatted(PatientSocketFactory.class.getName());
+  /** Also the time in which a probe must be answered, so it has to outlast a stall. */
+  private static final int SECONDS = 5;
+
+  private static String patience(int seconds) {
+    return "?socketFactory=%s&socketFactoryArg=%d"
+        .formatted(PatientSocketFactory.class.getName(), seconds);
+  }
 
   @Test
   void aLongStatementGoesOnWhileTheServerIsThere() {
-    JdbcTemplate patient = new JdbcTemplate(dataSource(databaseUrl + PATIENCE));
-    assertThat(patient.queryForObject("SELECT 1 FROM pg_sleep(2.5)", int.class)).isEqualTo(1);
+    JdbcTemplate patient = new JdbcTemplate(dataSource(databaseUrl + patience(SECONDS)));
+    assertThat(patient.queryForObject("SELECT 1 FROM pg_sleep(?)", int.class, SECONDS + 1))
+        .isEqualTo(1);
   }
 
   @Test
   void theLimitOfThePoolsOwnTestIsKept() throws Exception {
-    try (Connection connection = dataSource(databaseUrl + PATIENCE).getConnection()) {
+    try (Connection connection = dataSource(databaseUrl + patience(SECONDS)).getConnection()) {
       connection.setNetworkTimeout(Runnable::run, 100);
       assertThatThrownBy(() -> connection.createStatement().execute("SELECT pg_sleep(10)"))
           .hasRootCauseInstanceOf(SocketTimeoutException.class);
@@ -61,7 +67,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
                 probed.countDown();
               })
           .start();
-      try (Connection connection = connectThrough(relay);
+      try (Connection connection = connectThrough(relay, SECONDS);
           Statement statement = connection.createStatement()) {
         probed.await();
         vanished.set(true);
@@ -76,7 +82,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
     try (ServerSocket relay = new ServerSocket(0);
         Socket server = server()) {
       new Thread(() -> relayBothWays(accept(relay), server, new AtomicBoolean())).start();
-      try (Connection connection = connectThrough(relay);
+      try (Connection connection = connectThrough(relay, 1);
           Statement statement = connection.createStatement()) {
         assertThat(statement.execute("SELECT pg_sleep(2.5)")).isTrue();
       }
@@ -91,9 +97,9 @@ class PatientSocketFactoryTest extends TwinboxTest {
     return new Socket(InetAddress.getLoopbackAddress(), port());
   }
 
-  private Connection connectThrough(ServerSocket relay) throws SQLException {
-    return dataSource(databaseUrl.replace(":" + port(), ":" + relay.getLocalPort()) + PATIENCE)
-        .getConnection();
+  private Connection connectThrough(ServerSocket relay, int seconds) throws SQLException {
+    String url = databaseUrl.replace(":" + port(), ":" + relay.getLocalPort());
+    return dataSource(url + patience(seconds)).getConnection();
   }
 
   private static void relayBothWays(Socket client, Socket server, AtomicBoolean vanished) {

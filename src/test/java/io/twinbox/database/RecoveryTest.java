@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -33,6 +34,7 @@ class RecoveryTest extends TwinboxTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private @TempDir Path folder;
   private EmbeddedPostgres server;
+  private Path pidFile;
   private int port;
   private ConfigurableApplicationContext pod;
 
@@ -165,8 +167,10 @@ class RecoveryTest extends TwinboxTest {
             .setServerConfig("synchronous_commit", "on")
             .setServerConfig("fsync", "on")
             .setRegisterShutdownHook(false)
+            .setPGStartupWait(Patience.LIMIT)
             .start();
     port = server.getPort();
+    pidFile = folder.resolve(directory).resolve("postmaster.pid");
   }
 
   private void stopServer() {
@@ -175,6 +179,8 @@ class RecoveryTest extends TwinboxTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    // After five seconds, close() returns even if the server is still shutting down.
+    eventually().until(() -> Files.notExists(pidFile));
   }
 
   /** Stops the server, and copies its data directory. */

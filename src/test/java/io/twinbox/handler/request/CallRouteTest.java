@@ -239,7 +239,7 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void theTimeoutCoversAResponseThatTrickles() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      load("- to: http://127.0.0.1:%d?responseTimeout=500".formatted(server.getLocalPort()));
+      load("- to: http://127.0.0.1:%d?responseTimeout=3000".formatted(server.getLocalPort()));
       CompletableFuture<CallException> failure =
           CompletableFuture.supplyAsync(() -> failureOf(() -> run("INV-1", Map.of(), false)));
       try (Socket client = server.accept()) {
@@ -328,10 +328,10 @@ class CallRouteTest extends CallRouteFixture {
   @Test
   void aServiceThatDoesNotAnswerMayHaveDoneSomething() {
     provider.hold();
-    assertThat(failure(CHARGE + "?responseTimeout=500"))
+    assertThat(failure(CHARGE + "?responseTimeout=3000"))
         .returns(true, CallException::isOutage)
         .returns(true, CallException::isEffective);
-    assertThat(provider.charges()).hasSize(1);
+    Patience.eventually().untilAsserted(() -> assertThat(provider.charges()).hasSize(1));
   }
 
   @Test
