@@ -87,7 +87,7 @@ class PoolerTest extends TwinboxTest {
       sendUntilEffects(count("effect") + 300);
       switchTo("transaction", restarts);
       eventually().until(() -> send() && allPodsAre(Status.DOWN));
-      assertThat(log.getAll()).contains(OwnSessions.PROBLEM + ". Work has stopped");
+      eventually().until(() -> log.getAll().contains(OwnSessions.PROBLEM + ". Work has stopped"));
       assertNothingMoves();
       switchTo("session", restarts);
       eventually().until(() -> allPodsAre(Status.UP));

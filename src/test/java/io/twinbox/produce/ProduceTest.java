@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.twinbox.local.bigquery.Faults.Call;
 import io.twinbox.testing.Patience;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -376,14 +375,14 @@ class ProduceTest extends ProduceFixture {
   @Test
   void noTransactionIsOpenWhileBigQueryWorks() throws Exception {
     rows(1);
-    bigQuery.faults().queryDuration(Duration.ofMinutes(1));
+    bigQuery.faults().queryDuration(Patience.LIMIT.multipliedBy(3));
     long before = bigQuery.faults().calls(Call.QUERY_RESULTS);
     CompletableFuture<Void> running = CompletableFuture.runAsync(ProduceFixture::run);
     eventually().until(() -> bigQuery.faults().calls(Call.QUERY_RESULTS) > before);
-    assertThat(
-            count(
-                "pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL"))
-        .isZero();
+    // The heartbeat and autovacuum have short ones.
+    String open =
+        "pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND xact_start IS NOT NULL";
+    eventually().until(() -> count(open) == 0);
     bigQuery.faults().clear();
     running.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(queued()).hasSize(1);
