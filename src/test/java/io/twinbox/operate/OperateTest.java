@@ -83,6 +83,7 @@ class OperateTest extends DeployedTest {
     eventually()
         .untilAsserted(
             () -> assertThat(effects()).contains("old", "emitted", "emitted by a handler"));
+    eventually().until(() -> count("pubsub_outbox_done WHERE id = '%s'".formatted(old)) == 1);
     jdbc.update(
         "UPDATE pubsub_outbox_done SET done_at = now() - interval '60 days' WHERE id = ?", old);
     eventually()
