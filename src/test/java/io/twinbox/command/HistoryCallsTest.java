@@ -360,7 +360,11 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   private void produce() {
-    stop(start("produce", "bigquery.emulator.host=" + bigQuery.url()));
+    stop(
+        start(
+            "produce",
+            "bigquery.emulator.host=" + bigQuery.url(),
+            "spring.datasource.hikari.connection-timeout=30000"));
   }
 
   private void dispatch() {

@@ -72,7 +72,9 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   private void migrate() {
-    assertThat(SpringApplication.exit(start("", "twinbox.migrations=only"))).isZero();
+    var job =
+        start("", "twinbox.migrations=only", "spring.datasource.hikari.connection-timeout=30000");
+    assertThat(SpringApplication.exit(job)).isZero();
   }
 
   @ParameterizedTest
