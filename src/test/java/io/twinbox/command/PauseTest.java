@@ -193,6 +193,8 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> backlog() == 0);
     assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))
         .containsExactly("old", "new");
+    // A process whose last read is overdue takes the database for unreachable, and leaves its row.
+    pod.getBean("consumePause", Pause.class).refresh();
     stop(pod);
     assertThat(count("twinbox_process WHERE part = 'consume'")).isZero();
   }
