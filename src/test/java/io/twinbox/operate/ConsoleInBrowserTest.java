@@ -107,6 +107,8 @@ class ConsoleInBrowserTest extends TwinboxTest {
     assertThat(count("twinbox_audit WHERE action = 'inbox_replay'")).isZero();
     commit("200 applied");
     eventually().until(() -> count("effect") == 308);
+    // Until the page has read the failures again, the other group's link may still move.
+    see("This group is empty now");
 
     press("All failures");
     press("unreadable");
