@@ -17,6 +17,9 @@ const LOGGED_OUT = { title: 'Your login has expired', text: 'Reload the page to 
 /** A view waits this many times as long as its statement took, so that an open tab costs little however much is stored. */
 const PAUSE_FACTOR = 50;
 
+/** One slow response must not freeze a view for minutes. */
+const MAX_PAUSE_MILLIS = 60_000;
+
 /** `processes` are those of the topic: one, except in a local run. `changes` counts the commits, so that views read again. */
 export const Console = React.createContext(
   /** @type {{processes: Process[], changes: number, changed(): void, open(repair: Repair): void}} */ ({}));
@@ -98,7 +101,7 @@ function usePolling(question, ask, seconds) {
         if (!wanted) return;
         show(next);
         // The first pause is short, because the browser is busy while it loads the page.
-        pause = Math.max(seconds * 1000, next.result && timer ? PAUSE_FACTOR * (performance.now() - start) : 0);
+        pause = Math.max(seconds * 1000, next.result && timer ? Math.min(PAUSE_FACTOR * (performance.now() - start), MAX_PAUSE_MILLIS) : 0);
       }
       timer = window.setTimeout(poll, pause);
     }
