@@ -360,11 +360,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   private void produce() {
-    stop(
-        start(
-            "produce",
-            "bigquery.emulator.host=" + bigQuery.url(),
-            "spring.datasource.hikari.connection-timeout=30000"));
+    stop(start("produce", "bigquery.emulator.host=" + bigQuery.url(), PATIENT_POOL));
   }
 
   private void dispatch() {

@@ -63,7 +63,7 @@ class ConsumeByKeyTest extends TwinboxTest {
         start(
                 "consume,dispatch",
                 "twinbox.consume.key=attributes.source,payload.id",
-                "spring.datasource.hikari.connection-timeout=30000",
+                PATIENT_POOL,
                 "twinbox.consume.max-attempts=1")
             .getEnvironment();
 

@@ -22,8 +22,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 class OwnSessionsTest extends TwinboxTest {
 
   private static DataSource ownSessions(String url) {
-    // Otherwise it would have the short timeout that an earlier test's pool has set for the JVM.
-    return new OwnSessions(url + "?loginTimeout=0", LocalPostgres.USER, LocalPostgres.PASSWORD);
+    return new OwnSessions(url, LocalPostgres.USER, LocalPostgres.PASSWORD);
   }
 
   private static JdbcTemplate on(Connection connection) {

@@ -3,6 +3,7 @@ package io.twinbox.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.faults.Provider.Trouble;
+import io.twinbox.local.LocalPostgres;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.FileSystemUtils;
 
@@ -134,7 +134,7 @@ abstract class Faults extends TwinboxTest {
   private JdbcTemplate session() {
     SingleConnectionDataSource session =
         new SingleConnectionDataSource(
-            DataSourceUtils.getConnection(dataSource(databaseUrl)), true);
+            databaseUrl, LocalPostgres.USER, LocalPostgres.PASSWORD, true);
     sessions.add(session);
     return new JdbcTemplate(session);
   }

@@ -39,6 +39,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class ReleasedDatabasesTest extends TwinboxTest {
 
   private static final String[] INVOICES = {
+    // The dumps get older every day.
+    "twinbox.maintain.payload-retention=36500d",
     "twinbox.topic-dir=topics/invoices",
     "topic.name=invoices",
     "subscription.name=invoices-ledger",
@@ -72,8 +74,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   private void migrate() {
-    var job =
-        start("", "twinbox.migrations=only", "spring.datasource.hikari.connection-timeout=30000");
+    var job = start("", "twinbox.migrations=only", PATIENT_POOL);
     assertThat(SpringApplication.exit(job)).isZero();
   }
 
