@@ -68,7 +68,11 @@ class SchemaTest extends TwinboxTest {
             entry("V34__calls_at_most_once.sql", -408283544),
             entry("V35__files_of_calls.sql", -176715332),
             entry("V36__pauses.sql", -1789271868),
-            entry("V37__parts_of_statements.sql", -299235827));
+            entry("V37__parts_of_statements.sql", -299235827),
+            entry("V38__safe_repairs.sql", -1041732963),
+            entry("V39__tables_of_queries.sql", -1370824619),
+            entry("V40__open_differences.sql", -658751549),
+            entry("V41__holds_and_doubt.sql", 801321800));
   }
 
   /** As after a move by logical replication. */
