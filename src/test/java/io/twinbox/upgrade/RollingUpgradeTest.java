@@ -46,9 +46,19 @@ class RollingUpgradeTest extends TwinboxTest {
           run("git", "clone", "-q", "--shared", ".", source.toString())
               && run("git", "-C", source.toString(), "checkout", "-q", commit),
           "git does not have the released version here");
-      assumeTrue(
-          run("mvn", "-q", "--batch-mode", "-f", source.toString(), "-Dmaven.test.skip", "package"),
-          "The released version cannot be built here");
+      // The linter of 0.3.0 and 0.4.0 fails if the tests are not compiled.
+      assertThat(
+              run(
+                  "mvn",
+                  "-q",
+                  "--batch-mode",
+                  "-f",
+                  source.toString(),
+                  "-Dmaven.test.skip",
+                  "-Dmaven.antrun.skip",
+                  "package"))
+          .as("the build of %s, whose errors are in the test's output", commit)
+          .isTrue();
     }
     return jar;
   }
