@@ -260,6 +260,10 @@ CREATE TABLE transactional_inbox_consumer (
   files_version text,
   -- Since when it has had this route_version and files_version.
   call_changed_at timestamptz,
+  -- What its call appends to the idempotency key. NULL unless the call has one request with a fixed suffix.
+  key_suffix text,
+  -- The route_version that has this suffix. Pods of 0.7.0 record only the version.
+  key_suffix_route text,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
@@ -413,6 +417,10 @@ CREATE TABLE twinbox_process (
 CREATE TABLE twinbox_restore (
   backup timestamptz NOT NULL,
   doubt_until timestamptz NOT NULL,
+  -- Whether the outbox has gone back too, so that dispatch marks the events of this time. 0.7.0 does not set it.
+  with_outbox boolean NOT NULL DEFAULT false,
+  -- A message that this database applied before this time had its call before any that the restore has put in doubt.
+  intact_until timestamptz,
   CONSTRAINT twinbox_restore_pkey PRIMARY KEY (doubt_until, backup)
 );
 
@@ -426,6 +434,71 @@ CREATE TABLE twinbox_retention (
 );
 
 -- VIEWS
+
+-- The changes that call_decide allows in each state of a call, and the advice for a group and for one message. replay
+-- includes replay:error, replay:id and replay:sql. A mixed group gets the advice with the highest caution.
+CREATE VIEW call_rule AS
+SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
+FROM (VALUES
+  (1,  'none',                                   NULL,               'replay'),
+  (2,  'none, untried',                          'untried',          'replay:error replay:sql replay:id'),
+  (3,  'not carried out',                        'refused',          'replay answer repeat'),
+  (4,  'carried out',                            'carried out',      'replay answer share resend'),
+  (5,  'carried out, several requests',          'carried out',      'replay answer share'),
+  (6,  'carried out, in use',                    'carried out',      'replay answer share'),
+  (7,  'in flight',                              'in flight',        'replay answer'),
+  (8,  'unknown',                                'unknown',          'replay answer start-over never-made'),
+  (9,  'unknown, at most once',                  'unknown once',     'replay answer share start-over never-made'),
+  (10, 'unknown, partly done',                   'partly done',      'replay answer start-over'),
+  (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
+  (12, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
+  (13, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
+  (14, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
+  (15, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
+  (16, 'unknown, in doubt, recent, partly done', 'in doubt',         'answer share start-over replay:error'),
+  (17, 'unknown, in doubt, partly done',         'in doubt',         'answer share start-over')
+) AS rule (caution, state, kind, allows)
+LEFT JOIN (VALUES
+  ('untried', 'inbox-replay, inbox-discard',
+   'They have had no attempt. Their error says what to check. Replay those that should take effect, by their ids, and discard the others.',
+   'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
+  ('refused', 'inbox-replay, call-repeat, inbox-discard',
+   'No call of theirs has taken effect. Fix the cause and replay them. If the service repeats its error for the old idempotency key, use a new one.',
+   'dead letter whose call has had no effect. Run inbox-replay, call-repeat or inbox-discard'),
+  ('carried out', 'inbox-replay, call-answer',
+   'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
+   'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'),
+  ('in flight', NULL, 'Their calls are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
+  ('unknown', 'call-answer, call-never-made, inbox-replay',
+   'Their calls may have taken effect. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if it has carried out no request of the call, and will not.',
+   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('unknown once', 'call-answer, call-never-made',
+   'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if it has carried out no request of the call.',
+   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made'),
+  ('partly done', 'inbox-replay, call-answer',
+   'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('partly done once', 'call-answer',
+   'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
+  ('in doubt', 'call-answer',
+   'Their calls may have been made before a restore. call-settle settles them from the service''s records.',
+   'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
+) AS advice (kind, repairs, advice, next_step) USING (kind);
+
+-- The stored messages that have a key and are not discarded, each with the rule for its call.
+CREATE VIEW inbox_call AS
+SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
+FROM transactional_inbox_dead_letter AS l
+-- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
+CROSS JOIN LATERAL (
+  SELECT CASE WHEN i.consumer IS NULL THEN call_state(l, c) ELSE 'none' END
+  FROM (SELECT) AS one
+  LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
+  LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
+  OFFSET 0) AS call (state)
+JOIN call_rule AS rule USING (state)
+WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
 
 -- Messages whose handler failed too many times, or that came without a key. replay: a consumer will try it again shortly.
 CREATE VIEW inbox_dead AS
@@ -488,13 +561,7 @@ SELECT l.id,
          WHEN l.failures > 0 THEN 'retrying'
          ELSE 'due'
        END AS state,
-       CASE
-         -- 0.3.0 keeps a response among the attributes.
-         WHEN c.answer IS NOT NULL OR strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out'
-         WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN 'in flight'
-         WHEN c.open_calls > 0 THEN 'unknown'
-         WHEN c.open_calls = 0 THEN 'not carried out'
-       END AS call_state,
+       nullif(split_part(call_state(l, c), ',', 1), 'none') AS call_state,
        l.replay,
        nullif(l.due_at, 'infinity') AS next_attempt_at,
        l.attempts,
@@ -676,18 +743,23 @@ FROM twinbox_pause AS p;
 
 -- call_answer(id bigint, answer text, reason text) RETURNS bigint
 --   Applies a stored message with the response that its call had, as an operator has found it at the service.
---   Defined in V7, V9.
+--   Defined in V7, V9, V42.
 
 -- call_answer_all(ids bigint[], answer text, reason text) RETURNS bigint
 --   Applies stored messages with one response for all, which replaces a stored one. Only for calls at most once: a payment
 --   needs its own response.
---   Defined in V34, V38.
+--   Defined in V34, V38, V42.
 
 -- call_begin(its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval) RETURNS TABLE(call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
 --   Records that an attempt to make a message's call begins, and returns what is known of earlier ones. No row if there is
 --   nothing to call: the message has taken effect or is discarded, is a fresh duplicate of one that is tried again, or has
 --   to wait for an earlier one of its ordering key.
 --   Defined in V15, V34.
+
+-- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
+--   Makes a change to the calls of those stored messages for which call_rule allows it, has the messages tried again, and
+--   returns their number. responses has one for each id: the new response or, for resend, a part of the stored one.
+--   Defined in V42.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
 --   Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
@@ -696,11 +768,15 @@ FROM twinbox_pause AS p;
 
 -- call_doubt_advice(its_consumer text) RETURNS text
 --   Says which of the service's records the command call-settle needs.
---   Defined in V41.
+--   Defined in V41, V43.
 
 -- call_doubt_reason(doubt text) RETURNS text
 --   The error of a message whose call is in doubt, or NULL if it is not.
 --   Defined in V41.
+
+-- call_doubt_start(its_consumer text) RETURNS timestamptz
+--   The earliest time at which a call of the consumer may have been made that is in doubt, or is about to be.
+--   Defined in V43.
 
 -- call_files_changed(its_consumer text, its_key text, its_files text) RETURNS boolean
 --   Follows call_begin in its transaction. Records the attempt's files, unless an earlier one is open, and returns whether
@@ -724,16 +800,20 @@ FROM twinbox_pause AS p;
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
 --   Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
 --   whose outcome is unknown. Skips calls of which a request has succeeded.
---   Defined in V7, V9, V38, V41.
+--   Defined in V7, V9, V38, V41, V42.
 
 -- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
 --   Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
 --   keeps its key, and a waiver that it has.
---   Defined in V41.
+--   Defined in V41, V42.
 
 -- call_start_over(ids bigint[], reason text) RETURNS bigint
 --   As call_repeat with never_made, but also repeats the requests that have succeeded.
---   Defined in V38.
+--   Defined in V38, V42.
+
+-- call_state(l transactional_inbox_dead_letter, c transactional_inbox_call) RETURNS text
+--   What is known of a stored message's call: a state in call_rule. inbox_message shows the part before the first comma.
+--   Defined in V42.
 
 -- inbox_analyze() RETURNS void
 --   Analyzes the tables of stored messages and calls if they have doubled in size. Autovacuum would take up to a minute.
@@ -830,7 +910,7 @@ FROM twinbox_pause AS p;
 
 -- inbox_next_step(state text, call_state text, replay boolean, key text) RETURNS text
 --   Says what happens next to a row of inbox_message, or what an operator can do.
---   Defined in V37.
+--   Defined in V37, V42.
 
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
@@ -854,10 +934,14 @@ FROM twinbox_pause AS p;
 -- inbox_replay(consumer text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 10000, who text DEFAULT NULL::text) RETURNS TABLE(requested bigint, more boolean)
 -- inbox_replay(ids bigint[], reason text) RETURNS bigint
 --   Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
---   Defined in V4, V5, V41.
+--   Defined in V4, V5, V41, V42.
 
 -- inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
+
+-- inbox_replay_kind(error_like text, has_ids boolean) RETURNS text
+--   The change in call_rule that a replay stands for. A filter names a doubt only if it quotes what a restore has written.
+--   Defined in V42.
 
 -- inbox_restore(its_consumer text, events jsonb, reason text) RETURNS bigint
 --   Stores events that the consumer has neither applied nor stored, as the command inbox-restore reads them from the outbox.
@@ -890,6 +974,10 @@ FROM twinbox_pause AS p;
 -- inbox_wake_next() RETURNS trigger
 --   Makes the next message of an ordering key due when the one before it has taken effect or is discarded.
 --   Defined in V6.
+
+-- outbox_add_doubt(attributes jsonb, created_at timestamptz) RETURNS jsonb
+--   An event's attributes, with outbox_doubt if it was emitted between a backup and the end of its restore.
+--   Defined in V43.
 
 -- outbox_attributes(attributes jsonb) RETURNS jsonb
 --   The attributes that are sent: those that are not NULL.
@@ -1102,7 +1190,7 @@ FROM twinbox_pause AS p;
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
 --   says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
---   Defined in V41.
+--   Defined in V41, V43.
 
 -- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
 --   Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
@@ -1152,6 +1240,10 @@ FROM twinbox_pause AS p;
 --   ids, numbers and times.
 --   Defined in V20.
 
+-- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
+--   Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
+--   Defined in V43.
+
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
 --   Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
 --   Defined in V38.
@@ -1179,7 +1271,7 @@ FROM twinbox_pause AS p;
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
 --   How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has
 --   them.
---   Defined in V20, V38.
+--   Defined in V20, V38, V42.
 
 -- twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   A step of twinbox_readings.
@@ -1203,7 +1295,7 @@ FROM twinbox_pause AS p;
 --   The operations that are safe for a failure, the usual one first, and how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
 --   The operations that are safe for a failure, given what transactional_inbox_call says about its call.
---   Defined in V20, V26, V38.
+--   Defined in V20, V26, V38, V42.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   As twinbox_readings, but fails if an id is ambiguous.

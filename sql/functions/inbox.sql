@@ -469,29 +469,26 @@ AS $$
   SELECT now() + (0.5 + random()) * interval '250 milliseconds' * least(4 ^ least(failures - 1, 6), 1200)
 $$;
 
--- ==== inbox_next_step, from V37__parts_of_statements.sql
+-- ==== inbox_next_step, from V42__decisions_about_calls.sql
 -- Says what happens next to a row of inbox_message, or what an operator can do.
 
-CREATE FUNCTION inbox_next_step(state text, call_state text, replay boolean, key text)
+CREATE OR REPLACE FUNCTION inbox_next_step(state text, call_state text, replay boolean, key text)
 RETURNS text
 LANGUAGE sql
-IMMUTABLE
+STABLE
+SET search_path FROM CURRENT
 AS $$
   SELECT CASE
-    WHEN call_state = 'in flight' THEN 'its call is in flight. Try again when it has ended'
+    WHEN call_state = 'in flight' OR call_state ~ 'partly done|in doubt' AND NOT replay THEN next_step
     WHEN state = 'held back' THEN 'waits for an earlier message of the same ordering key'
     WHEN replay OR state = 'due' THEN 'will be tried again at once'
-    WHEN state = 'retrying' AND call_state = 'unknown'
+    WHEN state = 'retrying' AND call_state LIKE 'unknown%'
       THEN 'failed, will be tried again with the same key. If the service has carried out its call, you can run call-answer'
     WHEN state = 'retrying' THEN 'failed, will be tried again'
     WHEN key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
-    WHEN call_state = 'not carried out' THEN 'dead letter whose call was refused. Run call-repeat, inbox-replay or inbox-discard'
-    WHEN call_state = 'unknown' THEN
-      'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'
-    WHEN call_state = 'carried out' THEN
-      'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'
-    ELSE 'dead letter. Run inbox-replay or inbox-discard'
+    ELSE coalesce(next_step, 'dead letter. Run inbox-replay or inbox-discard')
   END
+  FROM (SELECT min(next_step) FROM call_rule WHERE call_rule.state = call_state) AS rule (next_step)
 $$;
 
 -- ==== inbox_note_failure, from V20__failures_and_ids.sql
@@ -588,47 +585,27 @@ AS $$
   SELECT count(*) FROM erased
 $$;
 
--- ==== inbox_replay, from V41__holds_and_doubt.sql
+-- ==== inbox_replay, from V42__decisions_about_calls.sql
 -- Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
 
--- As in V4, but it ends the doubt about a recent call.
 CREATE OR REPLACE FUNCTION inbox_replay(ids bigint[], reason text)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  WITH requested AS (
-    UPDATE transactional_inbox_dead_letter
-    SET replay = true
-    WHERE id = ANY (ids)
-      AND discarded_at IS NULL
-      AND idempotency_key IS NOT NULL
-    RETURNING id, consumer, idempotency_key
-  ),
-  released AS (
-    UPDATE transactional_inbox_call
-    SET doubt = 'settled'
-    WHERE (consumer, idempotency_key) IN (SELECT consumer, idempotency_key FROM requested)
-      AND doubt = 'recent'
-  )
-  SELECT twinbox_audit_add('inbox_replay', reason, array_agg(CAST(id AS text)))
-  FROM requested
-$$;
+RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
+AS $$ SELECT call_decide('replay:sql', ids, reason) $$;
 
--- ==== inbox_replay, from V5__compatibility.sql
+-- ==== inbox_replay, from V42__decisions_about_calls.sql
 
-CREATE FUNCTION inbox_replay(
+CREATE OR REPLACE FUNCTION inbox_replay(
   consumer text, reason text, error_like text, older_than interval DEFAULT NULL, max_rows int DEFAULT 10000, who text DEFAULT NULL)
-RETURNS TABLE (requested bigint, more boolean)
-LANGUAGE sql
+RETURNS TABLE (requested bigint, more boolean) LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$
-  SELECT inbox_replay_ids(ids[:max_rows], reason, who), cardinality(ids) > max_rows
-  FROM (SELECT ARRAY(SELECT id
-                     FROM inbox_dead(consumer, error_like, older_than, NULL)
-                     WHERE idempotency_key IS NOT NULL
-                       AND replay_requested_at IS NULL
-                     LIMIT max_rows + 1) AS ids) AS dead
+  SELECT call_decide(change, ids[:max_rows], reason || coalesce(' / ' || who, '')), cardinality(ids) > max_rows
+  FROM inbox_replay_kind(error_like, false) AS change,
+       -- Without those that would be skipped, so that a loop over `more` ends.
+       LATERAL (SELECT ARRAY(SELECT id
+                             FROM inbox_dead(consumer, error_like, older_than, NULL) AS dead
+                             WHERE replay_requested_at IS NULL
+                               AND (SELECT allows && ARRAY[change, 'replay'] FROM inbox_call WHERE id = dead.id)
+                             LIMIT max_rows + 1) OFFSET 0) AS chosen (ids)
 $$;
 
 -- ==== inbox_replay_ids, from V5__compatibility.sql
@@ -637,6 +614,17 @@ CREATE FUNCTION inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NUL
 RETURNS bigint
 LANGUAGE sql
 AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
+
+-- ==== inbox_replay_kind, from V42__decisions_about_calls.sql
+-- The change in call_rule that a replay stands for. A filter names a doubt only if it quotes what a restore has written.
+
+-- A word such as "service" or "key" is in a restore's errors too, but may be meant for another error.
+CREATE FUNCTION inbox_replay_kind(error_like text, has_ids boolean)
+RETURNS text
+LANGUAGE sql
+IMMUTABLE
+RETURN CASE WHEN error_like ~* '^%?(restored|recent|event_key|overtaken)[.%]?$|restored\. |is recent|have been made|no event_key|another id|overtaken it|dead event' THEN 'replay:error'
+            WHEN has_ids THEN 'replay:id' ELSE 'replay' END;
 
 -- ==== inbox_restore, from V24__history.sql
 -- Stores events that the consumer has neither applied nor stored, as the command inbox-restore reads them from the outbox.

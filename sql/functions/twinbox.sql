@@ -73,17 +73,22 @@ BEGIN
 END
 $$;
 
--- ==== twinbox_begin_restore, from V41__holds_and_doubt.sql
+-- ==== twinbox_begin_restore, from V43__proof_after_a_restore.sql
 -- Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
 -- says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
 
-CREATE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
+CREATE OR REPLACE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
 RETURNS timestamptz
 LANGUAGE sql
+SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
-  INSERT INTO twinbox_restore VALUES (its_backup, coalesce(stopped, now())) ON CONFLICT DO NOTHING;
+  -- its_backup is the time of a heartbeat, so the backup may hold the work of a few more seconds.
+  INSERT INTO twinbox_restore (backup, doubt_until, intact_until)
+  VALUES (its_backup, coalesce(stopped, now()),
+          (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
+  ON CONFLICT DO NOTHING;
   UPDATE pubsub_outbox
   SET attributes = attributes || outbox_doubt(its_backup)
   WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
@@ -434,6 +439,22 @@ RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || coalesce(substring(error FROM 'answered \d+'), '')
                         || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
 
+-- ==== twinbox_extend_doubt, from V43__proof_after_a_restore.sql
+-- Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
+
+CREATE FUNCTION twinbox_extend_doubt(until timestamptz, margin interval)
+RETURNS timestamptz
+LANGUAGE sql
+SET search_path FROM CURRENT
+AS $$
+  -- A dispatch of 0.7.0 does not add the attribute by itself.
+  UPDATE pubsub_outbox
+  SET attributes = attributes || outbox_doubt(backup)
+  FROM twinbox_restore
+  WHERE doubt_until = until AND created_at > backup AND attributes ->> 'outbox_doubt' IS NULL;
+  UPDATE twinbox_restore SET doubt_until = clock_timestamp() + margin, with_outbox = true WHERE doubt_until = until RETURNING doubt_until;
+$$;
+
 -- ==== twinbox_has_run, from V38__safe_repairs.sql
 -- Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
 
@@ -554,11 +575,10 @@ BEGIN
 END
 $$;
 
--- ==== twinbox_progress, from V38__safe_repairs.sql
+-- ==== twinbox_progress, from V42__decisions_about_calls.sql
 -- How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has
 -- them.
 
--- As in V20, but for the advice.
 CREATE OR REPLACE FUNCTION twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint)
 RETURNS TABLE (state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz,
                attempts int, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text,
@@ -595,8 +615,8 @@ AS $$
   CROSS JOIN LATERAL (SELECT CASE m.state WHEN 'retrying' THEN 'failing' WHEN 'due' THEN 'waiting'
                                           ELSE coalesce(m.state, CASE WHEN i.consumer IS NOT NULL THEN 'applied' END) END) AS here (state)
   CROSS JOIN LATERAL (SELECT CASE s.state WHEN 'waiting' THEN 'failing' WHEN 'due' THEN 'waiting' ELSE s.state END) AS there (state)
-  CROSS JOIN twinbox_repairs(CASE WHEN here.state IS NULL THEN 'outbox' ELSE 'inbox' END, coalesce(here.state, there.state), m.call_state, its_key IS NOT NULL,
-                             c.at_most_once, c.partly_done) AS r
+  CROSS JOIN twinbox_repairs(CASE WHEN here.state IS NULL THEN 'outbox' ELSE 'inbox' END, coalesce(here.state, there.state),
+                             (SELECT call.state FROM inbox_call AS call WHERE id = stored), its_key IS NOT NULL) AS r
 $$;
 
 -- ==== twinbox_read_as_event, from V28__ids.sql
@@ -736,14 +756,14 @@ BEGIN
 END
 $$;
 
--- ==== twinbox_repairs, from V26__kept_rows.sql
+-- ==== twinbox_repairs, from V42__decisions_about_calls.sql
 -- The operations that are safe for a failure, the usual one first, and how to choose.
 
--- As in V20, but for the advice on calls that may have taken effect.
 CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean)
 RETURNS TABLE (repairs text, advice text)
 LANGUAGE sql
-IMMUTABLE
+STABLE
+SET search_path FROM CURRENT
 AS $$
   SELECT repairs, advice
   FROM (VALUES
@@ -751,45 +771,29 @@ AS $$
     (2, part = 'outbox' AND state = 'dead', 'outbox-replay, outbox-discard', 'Pub/Sub has rejected them too many times. Fix the cause, then replay them.'),
     (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected them. They are sent again by themselves.'),
     (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'They arrived without a key. Assign one and replay them, or discard those whose event is applied.'),
-    (5, call_state = 'in flight', NULL, 'Their calls are in flight. Wait until they have ended.'),
-    (6, call_state = 'unknown' AND state = 'dead', 'call-answer, call-never-made, inbox-replay',
-        'Their calls may have taken effect. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if it has carried out no request of the call, and will not.'),
-    (7, call_state = 'unknown', 'inbox-replay, call-answer',
+    (5, state = 'failing' AND call_state IN ('unknown', 'unknown, partly done'), 'inbox-replay, call-answer',
         'Their calls may have taken effect. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
-    (8, call_state = 'carried out', 'inbox-replay, call-answer',
-        'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. Discarding them would not undo the calls.'),
-    (9, call_state = 'not carried out', 'inbox-replay, call-repeat, inbox-discard',
-        'No call of theirs has taken effect. Fix the cause and replay them. If the service repeats its error for the old idempotency key, use a new one.'),
-    (10, state = 'dead', 'inbox-replay, inbox-discard', 'The handler has failed too many times. Fix it or its data, then replay them.'),
-    (11, true, 'inbox-replay, inbox-discard', 'They are tried again by themselves, with growing pauses. A replay tries them now.')
+    (7, state = 'dead', 'inbox-replay, inbox-discard', 'The handler has failed too many times. Fix it or its data, then replay them.'),
+    (8, true, 'inbox-replay, inbox-discard', 'They are tried again by themselves, with growing pauses. A replay tries them now.')
+    UNION ALL
+    SELECT 6, advice IS NOT NULL, repairs, advice FROM call_rule WHERE call_rule.state = call_state
   ) AS rule (n, applies, repairs, advice)
   WHERE applies
   ORDER BY n
   LIMIT 1
 $$;
 
--- ==== twinbox_repairs, from V38__safe_repairs.sql
+-- ==== twinbox_repairs, from V42__decisions_about_calls.sql
 -- The operations that are safe for a failure, given what transactional_inbox_call says about its call.
 
-CREATE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean)
+-- Only pods of 0.7.0 call this form.
+CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean)
 RETURNS TABLE (repairs text, advice text)
 LANGUAGE sql
-IMMUTABLE
+STABLE
 AS $$
-  SELECT coalesce(rule.repairs, usual.repairs), coalesce(rule.advice, usual.advice)
-  FROM twinbox_repairs(part, state, call_state, has_key) AS usual
-  LEFT JOIN (VALUES
-    (1, call_state = 'unknown' AND at_most_once AND partly_done, 'call-answer',
-        'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.'),
-    (2, call_state = 'unknown' AND at_most_once, 'call-answer, call-never-made',
-        'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if it has carried out no request of the call.'),
-    (3, call_state = 'unknown' AND state = 'dead' AND partly_done, 'inbox-replay, call-answer',
-        'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.'),
-    (4, call_state = 'carried out', 'inbox-replay, call-answer',
-        'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.')
-  ) AS rule (n, applies, repairs, advice) ON applies AND state IN ('dead', 'failing')
-  ORDER BY n
-  LIMIT 1
+  SELECT * FROM twinbox_repairs(part, state, concat_ws(', ', call_state, CASE WHEN call_state = 'unknown' AND partly_done THEN 'partly done' END,
+                                                       CASE WHEN call_state = 'unknown' AND at_most_once THEN 'at most once' END), has_key)
 $$;
 
 -- ==== twinbox_resolve, from V28__ids.sql

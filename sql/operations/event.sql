@@ -16,12 +16,7 @@ SELECT wanted.id,
            ELSE ''
          END
          WHEN i.consumer IS NOT NULL THEN 'applied'
-         WHEN l.call_state = 'unknown' AND c.partly_done AND NOT l.replay
-           THEN 'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'
-                || CASE WHEN c.at_most_once THEN '' ELSE '. But if you can fix its error, run inbox-replay, which uses the same keys' END
-         WHEN l.call_state = 'not carried out' AND l.state = 'dead' AND NOT l.replay
-           THEN 'dead letter whose call has had no effect. Run inbox-replay, call-repeat or inbox-discard'
-         WHEN l.id IS NOT NULL THEN inbox_next_step(l.state, l.call_state, l.replay, l.key)
+         WHEN l.id IS NOT NULL THEN inbox_next_step(l.state, (SELECT state FROM inbox_call WHERE id = l.id), l.replay, l.key)
          WHEN :consumer = '' THEN 'unknown, because TWINBOX_CONSUMER is not set'
          WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
          WHEN s.id IS NULL THEN 'nothing is known of this id'
@@ -48,7 +43,6 @@ FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.o
 LEFT JOIN LATERAL (SELECT * FROM inbox_message WHERE id = wanted.stored OFFSET 0) AS l ON true
 CROSS JOIN LATERAL (SELECT coalesce(l.consumer, :consumer), coalesce(l.key, wanted.key)) AS message (consumer, key)
 LEFT JOIN LATERAL (SELECT * FROM transactional_inbox WHERE consumer = message.consumer AND idempotency_key = message.key OFFSET 0) AS i ON true
-LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.key OFFSET 0) AS c ON true
 LEFT JOIN LATERAL (SELECT * FROM pubsub_outbox_status WHERE id = coalesce(wanted.event, twinbox_uuid(message.key)) OFFSET 0) AS s ON true
 LEFT JOIN LATERAL (
   SELECT o.id

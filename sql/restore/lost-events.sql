@@ -34,7 +34,9 @@ lost AS (
   WHERE affected AND NOT received
 )
 SELECT jsonb_agg(jsonb_build_object(
-         'seq', seq, 'key', key, 'payload', encode(o.payload, 'base64'), 'attributes', o.attributes || jsonb_build_object('outbox_id', o.id),
+         'seq', seq, 'key', key, 'payload', encode(o.payload, 'base64'),
+         'attributes', CASE WHEN o.attributes ->> 'outbox_doubt' IS NULL THEN outbox_add_doubt(o.attributes, o.created_at) ELSE o.attributes END
+                       || jsonb_build_object('outbox_id', o.id),
          'ordering_key', o.ordering_key, 'message_id', coalesce(message_id, CAST(o.id AS text)), 'created_at', o.created_at,
          'problem', CASE
                       WHEN key IS NULL THEN 'Restored. It has no key (twinbox.consume.key)'

@@ -2,6 +2,5 @@
 SELECT consumer, call_doubt_advice(consumer) AS advice
 FROM (SELECT consumer FROM transactional_inbox_consumer WHERE repeat_call IS NOT NULL AND :has_restored
       UNION
-      SELECT consumer FROM inbox_message JOIN (SELECT consumer, idempotency_key AS key, doubt FROM transactional_inbox_call) AS c USING (consumer, key)
-      WHERE NOT :has_restored AND doubt <> 'settled' AND state = 'dead' AND call_state <> 'carried out') AS each
+      SELECT consumer FROM inbox_call WHERE NOT :has_restored AND state LIKE 'unknown, in doubt%') AS each
 ORDER BY consumer

@@ -39,7 +39,8 @@ BEGIN
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
-        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle')
+        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
+        'call_decide', 'twinbox_extend_doubt')
   LOOP
     IF converts THEN
       -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.
@@ -60,12 +61,16 @@ BEGIN
     WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
                       'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error',
-                      'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice')
+                      'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice', 'call_doubt_start',
+                      'twinbox_repairs', 'inbox_next_step')
   LOOP
     EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;
 END
 $$;
+
+-- It holds no data, and anybody may call the functions that give advice from it.
+GRANT SELECT ON call_rule TO PUBLIC;
 
 DO $$
 BEGIN
@@ -107,7 +112,7 @@ BEGIN
   GRANT SELECT ON
     pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, pubsub_outbox_status, pubsub_outbox_backlog, outbox_dead, twinbox_audit,
     transactional_inbox, transactional_inbox_failure, transactional_inbox_call, transactional_inbox_dead_letter, inbox_dead, inbox_failing,
-    inbox_message, twinbox_failure,
+    inbox_message, inbox_call, twinbox_failure,
     produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
@@ -121,7 +126,7 @@ BEGIN
     pubsub_outbox_queue, pubsub_outbox_status, pubsub_outbox_backlog, produce_watermark, produce_watermark_status, produce_run, twinbox_audit
     TO twinbox_read;
   IF to_regrole('twinbox_operate') IS NOT NULL THEN
-    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message TO twinbox_operate;
+    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call TO twinbox_operate;
   END IF;
 END
 $$;

@@ -1,11 +1,32 @@
--- Finds the message of each record. The key that was sent begins with the message's key, and may have a suffix such as /2 or -refund.
--- A header row is dropped.
-DELETE FROM made WHERE line = 1 AND sent_key ~* '^[a-z_ -]*key *$';
-
-UPDATE made
-SET key = (
-  SELECT candidate
-  FROM btrim(sent_key) AS sent, generate_series(length(sent), 1, -1) AS n, left(sent, n) AS candidate
-  WHERE substr(sent, n + 1, 1) !~ '[[:alnum:]]' AND inbox_knows(:consumer, candidate)
-  ORDER BY n DESC
-  LIMIT 1)
+-- Finds the message of each row, and says what the row proves. The key that was sent is the message's key, then /2 or more if an
+-- operator has repeated the call, and then the route's suffix.
+CREATE TEMPORARY TABLE made ON COMMIT DROP AS
+WITH own AS (
+  SELECT coalesce(nullif(key_suffix, ''), 'none') FROM transactional_inbox_consumer
+  WHERE consumer = :consumer AND key_suffix_route = route_version AND key_suffix IS NOT NULL
+),
+split AS MATERIALIZED (
+  SELECT line, sent_key, response, key,
+         CASE WHEN rest IN (TABLE own) OR rest = ANY (CAST(:suffixes AS text[]) || :foreign) THEN rest
+              WHEN key IS NOT NULL THEN coalesce(nullif(regexp_replace(rest, '^/([2-9]|[1-9]\d)(?![[:alnum:]])', ''), ''), 'none') END AS suffix
+  FROM export
+  LEFT JOIN LATERAL (
+    SELECT candidate COLLATE "C", substr(sent_key, n + 1)
+    FROM generate_series(length(sent_key), 1, -1) AS n, left(sent_key, n) AS candidate
+    WHERE substr(sent_key, n + 1, 1) !~ '[[:alnum:]]' AND inbox_knows(:consumer, candidate)
+    ORDER BY n DESC
+    LIMIT 1) AS message (key, rest) ON true
+)
+SELECT *,
+       CASE
+         WHEN suffix IN (TABLE own) THEN 'complete'
+         WHEN suffix = ANY (:foreign) THEN 'foreign'
+         WHEN key IS NULL THEN CASE WHEN EXISTS (SELECT FROM unnest(CAST(:foreign AS text[])) AS f WHERE right(sent_key, length(f)) = f AND f NOT IN (TABLE own))
+                                    THEN 'foreign' ELSE 'unknown' END
+         WHEN EXISTS (SELECT FROM unnest(CAST(:suffixes AS text[])) AS s WHERE suffix = s OR s LIKE '%*' AND starts_with(suffix, left(s, -1))) THEN 'complete'
+         -- If a message also has a row with a suffix, rows without one are a first request, or another consumer's.
+         WHEN suffix = 'none' AND NOT EXISTS (SELECT key FROM split WHERE suffix = 'none'
+                                              INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign)) THEN 'complete'
+         ELSE 'undecided'
+       END AS kind
+FROM split

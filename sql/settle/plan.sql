@@ -1,25 +1,35 @@
--- Decides about each of the consumer's calls in doubt.
+-- Says for each of the consumer's calls in doubt which change the export justifies, or why it justifies none.
 CREATE TEMPORARY TABLE plan ON COMMIT DROP AS
 WITH record AS (
-  SELECT key, min(response) AS response, count(DISTINCT (sent_key, response)) AS rows FROM made GROUP BY key
+  SELECT key, min(response) FILTER (WHERE kind = 'complete') AS response, count(DISTINCT (sent_key, response)) FILTER (WHERE kind = 'complete') AS complete
+  FROM made
+  WHERE kind <> 'foreign'
+  GROUP BY key
+),
+-- A missing row proves something only in an export of this consumer's calls that begins before the first one in doubt.
+proof AS MATERIALIZED (
+  SELECT
+  FROM call_doubt_start(:consumer) AS start,
+       LATERAL (SELECT greatest(start, max(intact_until)) FROM twinbox_restore WHERE start BETWEEN date_trunc('second', backup) AND backup) AS intact (until)
+  WHERE CAST(:since AS timestamptz) <= start
+     OR EXISTS (SELECT FROM made
+                WHERE kind = 'complete' AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) < until)
 )
 SELECT m.id, record.response,
        CASE
-         WHEN record.rows = 1 THEN 'answered'
-         WHEN record.rows > 1 THEN 'several rows'
-         WHEN :others = 'keep' THEN 'kept'
-         WHEN m.call_state = 'in flight' THEN 'in flight'
-         WHEN c.partly_done THEN 'partly done'
-         WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE key IS NULL) THEN 'unknown keys'
-         WHEN :others = 'waive' OR c.waived THEN 'waived'
-         WHEN :others = 'make' AND c.doubt = 'unclear' THEN 'unclear'
-         ELSE 'made'
+         WHEN complete = 1 THEN 'answer'
+         WHEN complete > 1 THEN 'several rows'
+         WHEN complete = 0 THEN 'other suffix'
+         WHEN :others = 'keep' THEN 'keep'
+         WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
+         WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
+         WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
+         WHEN c.waived THEN 'waive'
+         ELSE :others
        END AS outcome
-FROM inbox_message AS m
-JOIN transactional_inbox_call AS c ON c.consumer = m.consumer AND c.idempotency_key = m.key
+FROM inbox_call AS m
+CROSS JOIN LATERAL (SELECT doubt, waived FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c
 LEFT JOIN record USING (key)
 WHERE m.consumer = :consumer
-  AND m.state NOT IN ('discarded', 'applied')
-  AND c.answer IS NULL
-  AND c.doubt <> 'settled'
+  AND (is_in_doubt OR state = 'in flight' AND c.doubt <> 'settled')
   AND (CAST(:ids AS text) IS NULL OR m.id IN (SELECT id FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)))

@@ -2,6 +2,12 @@
 CREATE TABLE booking (order_id int, origin text, ordered_at timestamptz, amount numeric);
 CREATE TABLE payment (order_id int, charge text);
 
+-- Commands have the rights of a maintain pod.
+CREATE ROLE operator LOGIN PASSWORD 'operator' IN ROLE twinbox_maintain;
+GRANT SELECT ON booking, payment TO operator;
+GRANT USAGE ON SCHEMA simulation TO operator;
+GRANT USAGE ON ALL SEQUENCES IN SCHEMA simulation TO operator;
+
 -- While it has a row, the handlers fail for odd orders. It belongs to their code, so no restore touches it.
 CREATE TABLE simulation.faulty_handler (consumer text);
 CREATE FUNCTION simulation.handle(its_consumer text, order_id int) RETURNS int LANGUAGE plpgsql

@@ -1,24 +1,24 @@
 package io.twinbox.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlOperations;
-import java.io.BufferedReader;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.postgresql.PGConnection;
+import java.util.stream.Collectors;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine.Command;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 final class CallSettleCommand implements Callable<Integer> {
 
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
-  private static final int BYTE_ORDER_MARK = 0xFEFF;
+  private static final int BATCH_SIZE = 200;
 
   private final Environment environment;
 
@@ -58,6 +58,29 @@ final class CallSettleCommand implements Callable<Integer> {
   private String others = "keep";
 
   @Option(
+      names = "--suffix",
+      split = ",",
+      paramLabel = "SUFFIX",
+      description =
+          "A row whose key has this suffix shows a complete call. For a call with several requests, give that of the last one. none stands for no suffix, and a final * for any text")
+  private String[] suffixes = {};
+
+  @Option(
+      names = "--foreign",
+      split = ",",
+      paramLabel = "SUFFIX",
+      description =
+          "Ignore rows whose key has this suffix, because they belong to another consumer")
+  private String[] foreign = {};
+
+  @Option(
+      names = "--complete-since",
+      paramLabel = "TIME",
+      description =
+          "For a file that has no call from before the doubt: you confirm that it has every call since this time")
+  private Instant completeSince;
+
+  @Option(
       names = "--ids",
       paramLabel = "VALUE",
       description =
@@ -66,9 +89,8 @@ final class CallSettleCommand implements Callable<Integer> {
 
   @Option(
       names = "--reason",
-      required = true,
       paramLabel = "VALUE",
-      description = "Why, for example an incident number; kept in the audit trail")
+      description = "With --yes: why, for example an incident number; kept in the audit trail")
   private String reason;
 
   @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
@@ -85,6 +107,13 @@ final class CallSettleCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--others must be one of " + String.join(", ", CHOICES));
     }
+    if (List.of(foreign).contains("")) {
+      throw new ParameterException(
+          spec.commandLine(), "--foreign is empty. For keys without a suffix, write none");
+    }
+    if (commit && reason == null) {
+      throw new ParameterException(spec.commandLine(), "--yes needs --reason");
+    }
     Databases databases = new Databases(environment);
     if (consumer.isEmpty()
         || new Target("call-settle", Target.Side.inbox, consumer)
@@ -97,64 +126,86 @@ final class CallSettleCommand implements Callable<Integer> {
         SqlOperations.settings(environment)
             .addValue("others", others)
             .addValue("ids", Argument.clean("ids", ids), Types.VARCHAR)
-            .addValue("reason", reason);
+            .addValue("suffixes", suffixes)
+            .addValue("foreign", foreign)
+            .addValue("since", completeSince, Types.OTHER)
+            .addValue("commits", commit)
+            .addValue("reason", RestoreAdvice.orDefault(reason));
     try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
         Connection inbox = databases.connectToInbox()) {
       NamedParameterJdbcTemplate jdbc = InboxCopy.inTransaction(inbox);
       InboxCopy.recordOperator(jdbc);
       jdbc.getJdbcOperations().execute(statement("create-tables"));
-      load(inbox);
-      jdbc.update(statement("match"), parameters);
+      load(jdbc.getJdbcOperations());
+      if (jdbc.update(statement("match"), parameters) == 0
+          && file.equals("-")
+          && completeSince != null) {
+        throw new IllegalArgumentException(
+            "Standard input has no rows. kubectl exec passes it on only with -i. If the export really is empty, use --made=/dev/null.");
+      }
+      List<Map<String, Object>> rows = jdbc.queryForList(statement("rows"), parameters);
       jdbc.update(statement("plan"), parameters);
       List<Map<String, Object>> outcomes = jdbc.queryForList(statement("settle"), parameters);
       if (commit) {
         inbox.commit();
       }
-      print(outcomes);
+      print("Rows of the file:", rows, "The file has no rows.");
+      print(
+          "Calls in doubt:",
+          outcomes,
+          ids == null ? "No call is in doubt." : "None of these calls is in doubt.");
+      if (!commit && !outcomes.isEmpty()) {
+        printNextStep(consumer, outcomes);
+      }
       return outcomes.stream().anyMatch(row -> (Boolean) row.get("needs_more")) ? 1 : 0;
     }
   }
 
-  private void load(Connection inbox) throws SQLException {
-    try (BufferedReader rows =
-        file.equals("-")
-            ? new BufferedReader(new InputStreamReader(System.in, UTF_8.newDecoder()))
-            : Files.newBufferedReader(Path.of(file))) {
-      rows.mark(1);
-      if (rows.read() != BYTE_ORDER_MARK) {
-        rows.reset();
-      }
-      inbox
-          .unwrap(PGConnection.class)
-          .getCopyAPI()
-          .copyIn(
-              "COPY made (sent_key, response) FROM STDIN (FORMAT csv, FORCE_NOT_NULL (sent_key, response))",
-              rows);
-    } catch (IOException | SQLException e) {
-      throw new IllegalArgumentException(
-          "Cannot read %s: %s. It must be a file in UTF-8, with a key, a comma and a response in each row, and no empty rows."
-              .formatted(
-                  file,
-                  e instanceof SQLException
-                      ? SqlOperations.message(e)
-                      : e.getClass().getSimpleName()));
+  private void load(JdbcOperations jdbc) {
+    String insert = "INSERT INTO export VALUES (?, ?, ?)";
+    List<Object[]> batch = new ArrayList<>();
+    try (InputStream bytes = file.equals("-") ? System.in : new FileInputStream(file)) {
+      ExportFile.read(
+          bytes,
+          call -> {
+            batch.add(new Object[] {call.line(), call.key(), call.response()});
+            if (batch.size() == BATCH_SIZE) {
+              jdbc.batchUpdate(insert, batch);
+              batch.clear();
+            }
+          });
+      jdbc.batchUpdate(insert, batch);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("Cannot read the export: " + e.getMessage());
     }
   }
 
-  private void print(List<Map<String, Object>> outcomes) {
+  private void print(String heading, List<Map<String, Object>> counts, String ifEmpty) {
     PrintWriter out = spec.commandLine().getOut();
-    outcomes.forEach(
-        row ->
-            Table.wrap(
-                out,
-                "%,12d  ".formatted(((Number) row.get("calls")).longValue()),
-                (String) row.get("outcome"),
-                14));
-    if (outcomes.isEmpty()) {
-      out.println(ids == null ? "No call is in doubt." : "None of these calls is in doubt.");
-    } else if (!commit) {
-      spec.commandLine().getErr().println("This was a dry run. Add --yes to commit.");
+    out.println(counts.isEmpty() ? ifEmpty : heading);
+    for (Map<String, Object> row : counts) {
+      String count = "%,12d  ".formatted(((Number) row.get("count")).longValue());
+      Table.wrap(out, count, (String) row.get("text"), count.length());
     }
+  }
+
+  private void printNextStep(String consumer, List<Map<String, Object>> outcomes) {
+    PrintWriter err = spec.commandLine().getErr();
+    if (outcomes.stream().noneMatch(row -> (Boolean) row.get("is_change"))) {
+      err.println("This was a dry run. With --yes, it would change nothing either.");
+      return;
+    }
+    List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    if (reason == null) {
+      words.add("--reason=" + RestoreAdvice.orDefault(null));
+    }
+    err.printf(
+        "This was a dry run. Twinbox cannot tell if the file lacks its newest calls, or a whole list such as refunds.%nIf the numbers are what you expect, run:%n  %s %s --yes%n",
+        RestoreAdvice.programFor(
+            consumer,
+            "".equals(System.getenv("TWINBOX_RECONCILE_INBOX_URL")),
+            TopicSettings.folder(environment)),
+        words.stream().map(Shell::quote).collect(Collectors.joining(" ")));
   }
 
   private static String statement(String name) {

@@ -118,9 +118,13 @@ final class InboxRestoreCommand implements Callable<Integer> {
         other.endHold(consumer, parameters.getValue("reason"));
       }
       if (other != null && copy.commits()) {
-        other.connection().commit();
+        other.commit();
       }
-      copy.end(inbox.connection());
+      if (copy.commits()) {
+        inbox.commit();
+      } else {
+        copy.end(inbox.connection());
+      }
     }
     return 0;
   }

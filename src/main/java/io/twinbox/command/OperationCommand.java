@@ -33,6 +33,7 @@ final class OperationCommand implements Callable<Integer> {
           "inbox-replay",
           "call-answer",
           "call-repeat",
+          "call-resend",
           "call-never-made",
           "call-start-over",
           "outbox-replay",
@@ -301,7 +302,9 @@ final class OperationCommand implements Callable<Integer> {
     if (text != null && text.isEmpty()) {
       // A variable that is empty by mistake must not select everything.
       throw new ParameterException(
-          spec.commandLine(), "%s is empty: leave it out or give a value".formatted(option(field)));
+          spec.commandLine(),
+          "%s is empty: %sgive a value"
+              .formatted(option(field), field.required() ? "" : "leave it out or "));
     }
     return text;
   }

@@ -3,6 +3,8 @@ package io.twinbox.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,18 +13,28 @@ import java.util.Map;
 /** The next steps that {@code restore} prints. Its commands work in a shell and in kubectl exec. */
 final class RestoreAdvice {
 
-  private static final String PROGRAM = Shell.program(Path.of("."), Path.of("."));
+  private static final Path HERE = Path.of(".");
+  private static final String PROGRAM = Shell.program(HERE, HERE);
 
   private final List<String> steps = new ArrayList<>();
+  private final String reason;
   private final String commit;
 
   RestoreAdvice(String reason) {
-    commit = "--reason=%s --yes".formatted(Shell.quote(reason));
+    this.reason = "--reason=" + Shell.quote(reason);
+    commit = this.reason + " --yes";
+  }
+
+  /** People run commands as they are printed, so a placeholder would end up in the audit trail. */
+  static String orDefault(String reason) {
+    return reason == null
+        ? "restore-" + LocalDate.ofInstant(Instant.now(), ZoneOffset.UTC)
+        : reason;
   }
 
   void repeatWhatWasLost(Instant backup) {
     steps.add(
-        "If this database has an outbox, have its services emit again what they have emitted since then. The counts above include those events only then. After the hold, they would look new.");
+        "If this database has an outbox, have its services emit again what they have emitted since then. Do that before you end the hold, or they will look new, and their calls will be made again. The counts above include only events that are back already.");
     steps.add(
         "Repeat the discards, erasures and pauses of that time. In the old database, this lists them:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
@@ -36,7 +48,9 @@ final class RestoreAdvice {
 
   /** Returns the commands in one line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
-    String program = programFor(consumer.isCertain() ? consumer.name() : null, database);
+    String program =
+        programFor(
+            consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox(), HERE);
     String restore =
         "%s inbox-restore --backup=%s --stopped=%s --restored %s"
             .formatted(program, database.backup(), database.until(), commit);
@@ -55,18 +69,19 @@ final class RestoreAdvice {
             .jdbc()
             .queryForList(LostEvents.statement("to-settle"), Map.of("has_restored", hasRestored))) {
       steps.add(
-          "Settle the calls of %s. %s Then run this, and again whenever failures shows more:%n  %s call-settle --made=FILE --others=make %s"
+          "Settle the calls of %s. %s Then look at this dry run, which prints the next command:%n  %s call-settle --made=FILE --others=make %s"
               .formatted(
                   row.get("consumer"),
                   row.get("advice"),
-                  programFor(row.get("consumer"), database),
-                  commit));
+                  programFor(row.get("consumer"), database.isSeparateOutbox(), HERE),
+                  reason));
     }
   }
 
   void check(Instant from) {
     steps.add(
-        "Run failures, and follow its advice. Do that for consumers in other databases, too.");
+        "List what is still in doubt, and follow the advice until the list stays empty. A settled message may emit further events, which are in doubt too. Do the same in the databases of other consumers:%n  %s doubts"
+            .formatted(PROGRAM));
     steps.add(
         "Check each consumer, in its maintain pod or its folder:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
@@ -78,12 +93,16 @@ final class RestoreAdvice {
 
   /**
    * @param consumer null if the command has to run in its folder
+   * @param isWithOutbox whether it is a consumer in the outbox's database, although two are set
    */
-  private static String programFor(Object consumer, RestoredDatabase database) {
-    // The outbox's database may have consumers, too.
-    String variables =
-        (database.isSeparateOutbox() ? "TWINBOX_RECONCILE_INBOX_URL= " : "")
-            + (consumer == null ? "" : "TWINBOX_CONSUMER=%s ".formatted(Shell.quote(consumer)));
-    return variables.isEmpty() ? PROGRAM : "env " + variables + PROGRAM;
+  static String programFor(Object consumer, boolean isWithOutbox, Path folder) {
+    List<String> variables = new ArrayList<>();
+    if (isWithOutbox) {
+      variables.add("TWINBOX_RECONCILE_INBOX_URL=");
+    }
+    if (consumer != null) {
+      variables.add("TWINBOX_CONSUMER=" + Shell.quote(consumer));
+    }
+    return Shell.program(folder, HERE, variables.toArray(String[]::new));
   }
 }

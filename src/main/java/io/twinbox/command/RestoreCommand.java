@@ -11,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
@@ -109,7 +108,7 @@ final class RestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "Two databases are set, so --backup needs --database");
     }
-    reason = Objects.requireNonNullElse(reason, "WHY");
+    reason = RestoreAdvice.orDefault(reason);
   }
 
   private void requireNoLoss(RestoredDatabase database) throws SQLException {
@@ -198,7 +197,11 @@ final class RestoreCommand implements Callable<Integer> {
       summary.forEach(
           row -> out.printf("%,12d  %s%n", (Long) row.get("messages"), row.get("outcome")));
       if (problem == null && summary.isEmpty()) {
-        out.println("  has lost none of the events that are in the outbox now");
+        Table.wrap(
+            out,
+            "  ",
+            "Nothing to store for now. It may still have lost events. A service has to emit its own again; those of another consumer's handler come back by themselves.",
+            2);
       } else if (problem != null) {
         Table.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
       }
@@ -215,9 +218,16 @@ final class RestoreCommand implements Callable<Integer> {
     if (!held.isEmpty() && commit) {
       held.forEach(database -> database.endHold(null, reason));
       for (RestoredDatabase database : held) {
-        database.connection().commit();
+        database.commit();
       }
-      say("%nThe hold has ended. consume and dispatch go on within 5 seconds.".formatted());
+      List<String> paused = held.stream().flatMap(database -> database.pauses().stream()).toList();
+      say(
+          "%nThe hold has ended. %s"
+              .formatted(
+                  paused.isEmpty()
+                      ? "consume and dispatch go on within 5 seconds."
+                      : "These stay paused until you resume them: %s."
+                          .formatted(String.join(", ", paused))));
     } else if (!held.isEmpty()) {
       say("%nThis was a dry run. The next steps:".formatted());
       advice.commit(

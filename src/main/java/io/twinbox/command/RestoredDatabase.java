@@ -31,6 +31,9 @@ final class RestoredDatabase implements AutoCloseable {
   private Instant backup;
   private Instant until;
 
+  /** Null unless the doubt has to last until the commit. */
+  private Instant doubtUntil;
+
   /** Checks the database as a process would, because none may have seen it yet. */
   RestoredDatabase(Connection connection) throws SQLException {
     this.connection = connection;
@@ -143,6 +146,7 @@ final class RestoredDatabase implements AutoCloseable {
                 .addValue("backup", backup, Types.OTHER)
                 .addValue("stopped", stopped, Types.OTHER),
             Instant.class);
+    doubtUntil = stopped == null ? until : null;
     jdbc.getJdbcOperations().execute("SET LOCAL jit = off");
   }
 
@@ -154,6 +158,11 @@ final class RestoredDatabase implements AutoCloseable {
   void pause(String consumer, String why) {
     jdbc.getJdbcOperations()
         .queryForList("SELECT FROM twinbox_pause('consume', ?, ?)", consumer, why);
+  }
+
+  List<String> pauses() {
+    return jdbc.getJdbcOperations()
+        .queryForList("SELECT part || ' of ' || name FROM twinbox_pause ORDER BY 1", String.class);
   }
 
   Instant backup() {
@@ -184,6 +193,25 @@ final class RestoredDatabase implements AutoCloseable {
           new MapSqlParameterSource("reason", reason)
               .addValue("began", hold.heldAt, Types.OTHER)
               .addValue("consumer", consumer, Types.VARCHAR));
+    }
+  }
+
+  /**
+   * The doubt has to last until the hold ends, but a transaction does not know when it will commit.
+   * So it commits a time that is too late, and corrects that afterwards.
+   */
+  void commit() throws SQLException {
+    for (Duration margin : List.of(Duration.ofMinutes(1), Duration.ZERO)) {
+      if (doubtUntil != null) {
+        doubtUntil =
+            jdbc.queryForObject(
+                "SELECT twinbox_extend_doubt(:until, :margin)",
+                new MapSqlParameterSource()
+                    .addValue("until", doubtUntil, Types.OTHER)
+                    .addValue("margin", margin, Types.OTHER),
+                Instant.class);
+      }
+      connection.commit();
     }
   }
 

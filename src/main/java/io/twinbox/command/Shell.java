@@ -32,6 +32,8 @@ public final class Shell {
 
   public static String quote(Object word) {
     String text = word.toString();
-    return text.matches("[\\w./:@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    return text.matches("(--[\\w-]+=)?[\\w./:@+-]+")
+        ? text
+        : "'" + text.replace("'", "'\\''") + "'";
   }
 }

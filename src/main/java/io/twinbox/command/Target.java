@@ -36,6 +36,7 @@ record Target(String operation, Side side, String name) {
   private static final Set<String> OF_BOTH =
       Set.of(
           "audit",
+          "doubts",
           "event",
           "failure-group",
           "failures",

@@ -37,6 +37,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private static final int SECONDS_BETWEEN_CLAIMS = 10;
 
   private final String claim = SqlResources.read("sql/consume/claim-consumer.sql");
+  private final String recordSuffix = SqlResources.read("sql/consume/record-suffix.sql");
   private final JdbcTemplate jdbc;
 
   /** It needs the Camel context, which would be created without this factory if this needed it. */
@@ -113,6 +114,9 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
                   call.routeVersion(),
                   call.filesVersion())
               == 1;
+      if (ours && call.routeVersion() != null) {
+        jdbc.update(recordSuffix, call.keySuffix(), consumer, call.routeVersion());
+      }
     } catch (DataAccessException e) {
       if (SqlState.isSerializationFailure(e)) {
         // Another process has just claimed the name.

@@ -143,7 +143,7 @@ class NameCheck {
   }
 
   private static String accept(Name name) {
-    return "`accept-name --setting='%s' --used-by='%s' --value='%s' --reason=WHY --yes`"
+    return "`accept-name --setting='%s' --used-by='%s' --value='%s' --reason=renamed --yes`"
         .formatted(name.setting, name.usedBy, name.value);
   }
 

@@ -62,7 +62,8 @@ public final class RestoreBenchmark extends TwinboxTest {
     return Files.write(
         topicDir.resolve("export.csv"),
         jdbc.queryForList(
-            "SELECT id || ',paid' FROM pubsub_outbox WHERE seq % 10 > 0", String.class));
+            "SELECT id || ',paid' FROM pubsub_outbox WHERE seq % 10 > 0 UNION ALL SELECT 'first,paid'",
+            String.class));
   }
 
   private void command(String... arguments) {

@@ -4,64 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Instant;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What {@code restore} and {@code call-settle} decide, with the rights of maintain. */
-class RestoreCommandTest extends CommandTestBase {
-
-  @BeforeEach
-  void restoredAnHourAgo() throws IOException {
-    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
-    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
-    jdbc.execute(
-        "DO $$ BEGIN CREATE ROLE restorer LOGIN PASSWORD 'r' IN ROLE twinbox_maintain; EXCEPTION WHEN duplicate_object THEN END $$");
-    settings.put("spring.datasource.username", "restorer");
-    settings.put("spring.datasource.password", "r");
-    settings.put("twinbox.consumer", "charges");
-    jdbc.execute(
-        "INSERT INTO twinbox_database (tables, active_at) VALUES ('other', now() - interval '1 hour')");
-    consumer("charges", TOPIC);
-    jdbc.execute("UPDATE transactional_inbox_consumer SET repeat_call = '23 hours'");
-  }
-
-  private void consumer(String name, String topic) {
-    jdbc.update(
-        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at, new_seen_at) VALUES (?, 's', NULL, now())",
-        name);
-    jdbc.update(
-        "INSERT INTO twinbox_name VALUES ('topic.name', ?, ?), ('twinbox.consume.key', ?, 'attributes.outbox_id')",
-        name,
-        topic,
-        name);
-    jdbc.update(
-        "INSERT INTO transactional_inbox VALUES (?, 'first', now() - interval '1 day')", name);
-  }
-
-  private String emit(String event) {
-    return jdbc.queryForObject(
-        "SELECT outbox_put(?, ?, event_key => ?)", String.class, TOPIC, event, event);
-  }
-
-  private List<String> calls() {
-    return jdbc.queryForList(
-        """
-        SELECT concat_ws(' ', convert_from(payload, 'UTF8'), CASE WHEN answer IS NOT NULL THEN answer WHEN waived THEN 'waived' ELSE doubt END)
-        FROM transactional_inbox_dead_letter
-        JOIN transactional_inbox_call USING (consumer, idempotency_key)
-        ORDER BY id
-        """,
-        String.class);
-  }
-
-  private int settle(String options, String file) throws IOException {
-    topicFile("export.csv", file);
-    return commit("call-settle %s --made=%s".formatted(options, topicDir.resolve("export.csv")));
-  }
+/** What {@code restore} decides, and what it leaves to the operator. */
+class RestoreCommandTest extends HeldDatabaseTestBase {
 
   @Test
   void aHoldShowsEverywhereAndOnlyACommittedRestoreEndsIt() throws IOException {
@@ -70,13 +19,14 @@ class RestoreCommandTest extends CommandTestBase {
     assertThat(run("restore")).as("%s", err).isZero();
     assertThat(out.toString())
         .contains(
-            "is a copy", "1  dead letters", "FROM twinbox_audit", "restore --reason=WHY --yes");
+            "is a copy", "1  dead letters", "FROM twinbox_audit", "restore --reason=restore-20");
     commit("resume");
     assertThat(err.toString()).contains("resume does not end that");
     assertThat(calls()).isEmpty();
     assertThat(rows("overview", "name", "state", "health"))
         .contains("orders held needs repair", "charges held needs repair");
     assertThat(rows("status", "state")).contains("database held");
+    assertThat(rows("doubts", "doubt")).singleElement().asString().contains("is held");
     assertThat(metric("hold", "age_seconds")).doesNotContain("0");
 
     assertThat(repair("restore"))
@@ -285,35 +235,74 @@ class RestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theServicesRecordsSettleCallsAsASpreadsheetSavesThem() throws IOException {
-    List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
+  void everyPodShowsWhatIsInDoubtInAnyTopic() throws IOException {
+    emit("a");
+    emit("b");
     repair("restore");
-    String file =
-        "\uFEFF%s,\"{\"\"id\"\": 1}\"\r\n %s/2-refund ,\r\n%s,one\r\n%3$s/2,two\r\nfirst,applied\r\n"
-            .formatted(keys.toArray());
+    settings.put("topic.name", "other");
+    settings.put("twinbox.consumer", "ledger");
 
-    assertThat(settle("--others=waive --ids=d", file)).as("%s", err).isZero();
-    assertThat(settle("--others=make", file)).isOne();
+    assertThat(rows("failures", "name", "count", "repair_with"))
+        .containsExactly("charges 2 TWINBOX_CONSUMER=charges");
+    assertThat(rows("doubts", "consumer", "count")).containsExactly("charges 2");
 
-    assertThat(out.toString()).contains("several rows");
-    assertThat(calls()).containsExactly("a {\"id\": 1}", "b ", "c recent", "d waived", "e settled");
+    settings.put("twinbox.consumer", "charges");
+    settle("--others=waive", "");
+    assertThat(rows("doubts", "consumer")).isEmpty();
   }
 
   @Test
-  void noCallIsMadeFromAFileThatMayBeTheWrongOne() throws IOException {
-    String key = emit("a");
-    repair("restore");
+  void itsOutputPromisesNothingThatIsNotSo() throws IOException {
+    String key = emit("lost");
+    consumer("mail", "mails");
+    jdbc.execute(
+        "INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id) VALUES (gen_random_uuid(), 'mails', 's', '', 'm')");
+    repair("pause");
 
-    assertThat(settle("--others=make", key + ";paid\n")).isEqualTo(2);
-    assertThat(settle("--others=make", "paid," + key + "\n")).isOne();
-    assertThat(out.toString()).contains("does not know").doesNotContain("make-all");
-    assertThat(calls()).containsExactly("a recent");
+    assertThat(repair("restore"))
+        .contains(
+            "Nothing to store for now", "stay paused until you resume them: consume of charges")
+        .containsPattern("call-settle .*--reason=INC-7\\R")
+        .doesNotContain("lost none", "go on within");
 
-    assertThat(settle("--others=make", "Idempotency key,response\n")).isZero();
-    assertThat(calls()).containsExactly("a settled");
-    // Its call may have been made since the export.
-    jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
-    settle("--others=make", "");
-    assertThat(out.toString()).contains("No call is in doubt");
+    commit("inbox-replay --ids=" + key);
+    assertThat(err.toString()).contains("Skipped", "call-settle").doesNotContain("inbox-replay");
+    assertThat(rows("search --for=" + key, "repairs")).containsExactly("call-answer");
+  }
+
+  @Test
+  void whatServicesEmitWhileRestoreRunsIsInDoubt() throws Exception {
+    createTopicAndSubscription();
+    emit("before");
+    try (Connection blocker = jdbc.getDataSource().getConnection();
+        Connection service = jdbc.getDataSource().getConnection()) {
+      blocker.setAutoCommit(false);
+      service.setAutoCommit(false);
+      service.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      Databases.jdbc(service)
+          .getJdbcOperations()
+          .execute("SELECT outbox_put('orders', 'overlapping')");
+      Databases.jdbc(blocker).getJdbcOperations().execute("LOCK twinbox_audit IN SHARE MODE");
+      CompletableFuture<String> restore = CompletableFuture.supplyAsync(() -> repair("restore"));
+      eventually()
+          .until(
+              () ->
+                  count("pg_locks WHERE NOT granted AND relation = to_regclass('twinbox_audit')")
+                      > 0);
+      emit("during");
+      blocker.commit();
+      restore.join();
+      service.commit();
+    }
+    emit("after");
+
+    // A dispatch of 0.7.0 sends only what is in the table.
+    assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' IS NOT NULL")).isEqualTo(2);
+    start("dispatch");
+    eventually().until(() -> count("pubsub_outbox_queue") == 0);
+    assertThat(pubSub.stats().publishedMessages("projects/promises/topics/orders"))
+        .filteredOn(message -> message.containsAttributes("outbox_doubt"))
+        .extracting(message -> message.getData().toStringUtf8())
+        .containsOnly("before", "overlapping", "during");
   }
 }

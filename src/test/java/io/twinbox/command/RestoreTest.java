@@ -125,6 +125,16 @@ class RestoreTest extends RestoreTestBase {
 
   @Test
   void aConsumersOwnDatabaseGetsItsEventsFromTheOutbox() throws Exception {
+    // The pod records this suffix, so call-settle needs no --suffix.
+    topicFile(
+        "call.camel.yaml",
+        """
+        - from:
+            uri: direct:call
+            steps:
+              - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/charge"}
+              - to: "{{provider.url}}/charges"
+        """);
     startWithInboxIn(createDatabase());
     settings.put("twinbox.reconcile.inbox.url", inboxUrl);
     emitAndApply(1);
@@ -172,7 +182,8 @@ class RestoreTest extends RestoreTestBase {
     assertThat(run(printed.group(1).split(" "))).as("%s", err).isZero();
     repair("resume");
     String file = export(Stream.of(charged + ",paid"));
-    assertThat(commit("call-settle --others=make " + file)).isEqualTo(repeatsHistory ? 0 : 1);
+    assertThat(commit("call-settle --others=make --complete-since=2020-01-01 " + file))
+        .isEqualTo(repeatsHistory ? 0 : 1);
     repair("call-settle --others=waive " + file);
 
     eventually().until(() -> applied().size() == 2);

@@ -2,6 +2,7 @@ package io.twinbox.simulation;
 
 import io.twinbox.database.SqlResources;
 import io.twinbox.local.LocalPostgres;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -50,12 +51,13 @@ final class Database {
 
   static void createTemplate(LocalPostgres server) {
     JdbcTemplate admin = new JdbcTemplate(server.dataSource());
-    admin.execute("ALTER ROLE CURRENT_USER SET jit = off");
+    admin.execute("ALTER ROLE ALL SET jit = off");
     admin.execute("CREATE DATABASE simulation");
     DataSource template =
         new DriverManagerDataSource(
             server.url("simulation"), LocalPostgres.USER, LocalPostgres.PASSWORD);
     new JdbcTemplate(template).execute(SqlResources.read("simulation/before-migrations.sql"));
+    new JdbcTemplate(template).execute(Machines.read(Path.of("sql/roles/create-roles.sql")));
     Flyway.configure()
         .dataSource(template)
         .locations("classpath:sql/schema")
@@ -99,8 +101,8 @@ final class Database {
     Session session = idle.poll();
     if (session == null) {
       Properties properties = Driver.parseURL(url, new Properties());
-      PGProperty.USER.set(properties, LocalPostgres.USER);
-      PGProperty.PASSWORD.set(properties, LocalPostgres.PASSWORD);
+      PGProperty.USER.set(properties, wire == null ? "operator" : LocalPostgres.USER);
+      PGProperty.PASSWORD.set(properties, wire == null ? "operator" : LocalPostgres.PASSWORD);
       // A prepared statement would not see that a command's temporary table hides another.
       PGProperty.PREPARE_THRESHOLD.set(properties, wire == null ? 0 : 5);
       session = new Session(properties, idle);

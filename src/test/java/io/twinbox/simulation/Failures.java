@@ -3,13 +3,8 @@ package io.twinbox.simulation;
 import static io.twinbox.simulation.Operator.COMMIT;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.twinbox.command.Shell;
 import io.twinbox.simulation.Model.Effect;
 import io.twinbox.simulation.Operator.Repair;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,14 +21,26 @@ final class Failures {
   private static final Pattern SETTLE =
       Pattern.compile("since (\\S+Z) .*(call-settle --made=FILE.*)");
 
+  private static final Map<String, String> FUNCTIONS =
+      Map.of(
+          "call-answer", "call_answer(id, 'done', 'simulation')",
+          "call-repeat", "call_repeat(ARRAY[id], false, 'simulation')",
+          "call-never-made", "call_repeat(ARRAY[id], true, 'simulation')");
+
   private final World world;
   private final Machines machines;
   private final Operator operator;
+
+  final Exports exports;
+
+  /** Chooses the replay that comes before call-settle. Null for none. */
+  Integer hastyReplay;
 
   Failures(World world, Operator operator) {
     this.world = world;
     this.machines = world.machines;
     this.operator = operator;
+    this.exports = new Exports(world, operator);
   }
 
   /** Returns whether anything was failing or dead. */
@@ -78,6 +85,10 @@ final class Failures {
       }
     }
     if (doubtAdvice != null) {
+      if (hastyReplay != null) {
+        world.story.count(Kind.HASTE);
+        operator.replayAll(consumer, hastyReplay);
+      }
       settleDoubts(
           consumer, inDoubt, SETTLE.matcher(doubtAdvice).results().findAny().orElseThrow());
     }
@@ -105,14 +116,20 @@ final class Failures {
   private void repair(Pod consumer, String key, int order, String offered, int choice) {
     List<Repair> fitting = new ArrayList<>();
     for (String name : offered.split(", ")) {
-      String command = name + " --ids=" + key + COMMIT;
+      String command =
+          choice / 2 % 2 == 1 && FUNCTIONS.containsKey(name)
+              ? "SELECT %s FROM inbox_message WHERE consumer = '%s' AND key = '%s'"
+                  .formatted(FUNCTIONS.get(name), consumer.name, key)
+              : name
+                  + (name.equals("call-answer") ? " --answer=done --id=" : " --ids=")
+                  + key
+                  + COMMIT;
       if (name.equals("inbox-replay") || name.equals("call-repeat")) {
         fitting.add(new Repair(consumer, command, () -> true));
       } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
         fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
       } else if (name.equals("call-answer") && done(consumer, order) > 0) {
-        String answer = "call-answer --answer=done --id=" + key + COMMIT;
-        fitting.add(new Repair(consumer, answer, () -> finishByHand(consumer, order)));
+        fitting.add(new Repair(consumer, command, () -> finishByHand(consumer, order)));
       }
     }
     if (!fitting.isEmpty()) {
@@ -130,7 +147,7 @@ final class Failures {
             .filter(done -> done.effect() == Effect.CHARGE && !done.at().isBefore(since))
             .map(Services.Done::key)
             .toList();
-    if (consumer == machines.billing && callSettle(consumer, advice.group(2), byKey)) {
+    if (consumer == machines.billing && exports.settle(consumer, advice.group(2), since, byKey)) {
       return;
     }
     List<String> byContent =
@@ -138,27 +155,16 @@ final class Failures {
             .filter(
                 key -> done(consumer, calls.get(key)) > 0 && finishByHand(consumer, calls.get(key)))
             .toList();
-    if (consumer == machines.mail && callSettle(consumer, advice.group(2), byContent)) {
+    if (consumer == machines.mail && exports.settle(consumer, advice.group(2), since, byContent)) {
       return;
     }
     calls.forEach(
         (key, order) -> {
           if (world.model.isForbidden(consumer.name, order)) {
-            callSettle(consumer, "call-settle --made=FILE --others=waive --ids=" + key, byContent);
+            exports.run(consumer, "call-settle --made=FILE --others=waive --ids=" + key, byContent);
           }
         });
-    callSettle(consumer, "call-settle --made=FILE --others=make-all", byContent);
-  }
-
-  private boolean callSettle(Pod consumer, String command, List<String> keys) {
-    Path file = machines.topics.resolve("export.csv");
-    try {
-      Files.write(file, keys.stream().map(key -> key + ",done").toList());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return operator.run(consumer, command.replace("FILE", Shell.quote(file)) + COMMIT).exitCode()
-        == 0;
+    exports.run(consumer, "call-settle --made=FILE --others=make-all", byContent);
   }
 
   private List<Effect> requests(Pod consumer) {

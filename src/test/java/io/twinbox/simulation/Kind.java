@@ -37,6 +37,14 @@ enum Kind {
   SETTLE_FAILURES(Use.SOMETIMES, 3),
   /** What the runbook says to do when a handler is fixed. */
   REPLAY_ALL(Use.SOMETIMES, 2),
+  /** An order's charge is refused, and the operator picks one of the offered repairs at once. */
+  REFUSED_ORDER(Use.SOMETIMES, 2),
+  /** From now on, the operator tries a replay before settling calls in doubt. */
+  HASTE(Use.SOMETIMES, 1),
+  /**
+   * From now on, the first try at each export is empty, cut off, or has another consumer's rows.
+   */
+  BAD_EXPORT(Use.SOMETIMES, 2),
   RECONCILE(Use.SOMETIMES, 1),
   /** The operator writes down the next repairs instead of running them. */
   PUT_OFF(Use.SOMETIMES, 2),

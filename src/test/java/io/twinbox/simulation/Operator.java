@@ -112,10 +112,17 @@ final class Operator {
     }
   }
 
-  void replayAll(Pod consumer) {
+  /** Replays everything, or what has an ordinary error, with the command or the SQL function. */
+  void replayAll(Pod consumer, int choice) {
     if (consumer.isRunning()) {
       world.story.count(Kind.REPLAY_ALL);
-      repair(consumer, "inbox-replay" + COMMIT);
+      String error = Run.pick(List.of("", "400", "service"), choice / 2);
+      repair(
+          consumer,
+          choice % 2 == 0
+              ? "inbox-replay" + (error.isEmpty() ? "" : " --error-like=" + error) + COMMIT
+              : "SELECT inbox_replay('%s', 'simulation', nullif('%s', ''))"
+                  .formatted(consumer.name, error));
     }
   }
 

@@ -113,7 +113,15 @@ final class Run {
         }
         operator.reconcile(choice);
       }
-      case REPLAY_ALL -> operator.replayAll(consumer);
+      case REPLAY_ALL -> operator.replayAll(consumer, choice / 3);
+      case REFUSED_ORDER -> {
+        world.services.arm(Model.Effect.CHARGE, Kind.BAD_REQUEST);
+        place(kind, Origin.SERVICE, Duration.ZERO, choice);
+        world.flow();
+        failures.settle(choice);
+      }
+      case HASTE -> failures.hastyReplay = choice;
+      case BAD_EXPORT -> failures.exports.flaw = pick(List.of(Exports.Flaw.values()), choice);
       case PUT_OFF -> operator.putsOff = true;
       case RUN_OLD_REPAIR -> operator.runOldRepair(choice);
       case PAUSE -> operator.pause(choice);

@@ -23,6 +23,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.mockito.MockedStatic;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import picocli.CommandLine;
 
 /**
@@ -61,8 +63,12 @@ final class Terminal {
     inboxUrl = Switchboard.add("inbox", () -> machines.inbox.connect(null));
   }
 
-  /** Runs a command as it was printed, which may name another folder. */
+  /** Runs a command as it was printed, which may name another folder, or a SELECT as psql would. */
   Result run(Pod where, String command, Instant now) {
+    if (command.startsWith("SELECT")) {
+      new JdbcTemplate(new DriverManagerDataSource(inboxUrl)).execute(command);
+      return new Result(0, "", "");
+    }
     List<String> words = new ArrayList<>();
     WORD.matcher(command)
         .results()
@@ -97,7 +103,9 @@ final class Terminal {
                             : call.callRealMethod()))) {
       Result result =
           new Result(line.execute(words.toArray(String[]::new)), out.toString(), err.toString());
-      if (result.exitCode == 2 || result.exitCode == 3) {
+      if (result.exitCode == 2
+          || result.exitCode == 3
+          || result.err.contains("permission denied")) {
         throw new Violation("Invalid command", command + "\n" + result.err);
       }
       return result;

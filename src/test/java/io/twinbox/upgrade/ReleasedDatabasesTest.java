@@ -3,6 +3,7 @@ package io.twinbox.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.command.Commands;
 import io.twinbox.errors.StartupException;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
@@ -71,6 +72,10 @@ class ReleasedDatabasesTest extends TwinboxTest {
     if (count("pg_tables WHERE tablename = 'transactional_inbox_consumer'") > 0) {
       jdbc.execute("TRUNCATE transactional_inbox_consumer");
     }
+    // It is meant to be the same database, not a copy that is held.
+    if (count("pg_tables WHERE tablename = 'twinbox_database'") > 0) {
+      jdbc.execute("TRUNCATE twinbox_database");
+    }
   }
 
   private void migrate() {
@@ -85,7 +90,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "0571087, SELECT id FROM inbox_dead, 1",
     "f522c4a, SELECT id FROM inbox_dead, 2",
     "55a1fdc, SELECT id FROM inbox_dead, 3",
-    "727d1fb, SELECT id FROM inbox_dead, 4"
+    "727d1fb, SELECT id FROM inbox_dead, 4",
+    "09c7eec, SELECT id FROM inbox_dead, 5"
   })
   void nothingIsLostPublishedAgainOrAppliedAgain(String version, String deadLetters, int behindDead)
       throws Exception {
@@ -250,6 +256,45 @@ class ReleasedDatabasesTest extends TwinboxTest {
           .containsExactlyInAnyOrder("silent-unknown", "held-back");
     }
     assertThat(count("inbox_dead WHERE consumer = 'billing'")).isOne();
+  }
+
+  @Test
+  void callsThatAnEarlierVersionHasLeftInDoubtCanBeSettled() throws Exception {
+    restore("09c7eec");
+    createTopicAndSubscription(true);
+    topicFile(
+        "export.csv",
+        "refused-first/2,{\"id\": \"ch_made\"}\nsilent-unknown,{\"id\": \"ch_made\"}");
+    try (LocalProvider provider = new LocalProvider(0)) {
+      var pod =
+          start(
+              "consume",
+              "topic.name=dues",
+              "twinbox.topic-dir=src/test/resources/released/0571087-charges",
+              "twinbox.consumer=dues-billing",
+              "twinbox.consume.key=payload.event_id",
+              "provider.url=" + provider.url(),
+              "provider.key=secret");
+      List<Long> left = new ArrayList<>();
+      for (String options :
+          List.of(
+              "--others=make", "--others=make --complete-since=2026-12-30", "--others=make-all")) {
+        jdbc.execute("SELECT inbox_replay('dues-billing', 'test', NULL)");
+        Commands.line(pod.getEnvironment(), arguments -> {}, null)
+            .execute(
+                "call-settle --reason=test --yes %s --made=%s"
+                    .formatted(options, topicDir.resolve("export.csv"))
+                    .split(" "));
+        left.add(count("inbox_call WHERE is_in_doubt"));
+      }
+
+      assertThat(left).containsExactly(3L, 1L, 0L);
+      eventually().until(() -> count("inbox_call WHERE consumer = 'dues-billing'") == 0);
+      assertThat(provider.requests())
+          .extracting(LocalProvider.Request::key)
+          .containsExactlyInAnyOrder("refused-dead", "held-back", "due");
+    }
+    assertThat(count("charge WHERE charge_id = 'ch_made'")).isEqualTo(2);
   }
 
   @Test

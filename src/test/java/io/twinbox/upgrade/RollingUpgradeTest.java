@@ -36,7 +36,7 @@ import org.springframework.util.FileSystemUtils;
  */
 class RollingUpgradeTest extends TwinboxTest {
 
-  private static final String LAST_RELEASE = "727d1fb";
+  private static final String LAST_RELEASE = "09c7eec";
 
   private static Path jar(String commit) throws Exception {
     Path source = Path.of("target/released", commit);
@@ -140,7 +140,7 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", LAST_RELEASE})
+  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", LAST_RELEASE})
   @Tag("long")
   void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
       throws Exception {

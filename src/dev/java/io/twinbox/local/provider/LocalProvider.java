@@ -120,10 +120,10 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /** The calls that were carried out, as call-settle takes them. */
+  /** The calls that were carried out or declined, as call-settle takes them. */
   private String export() {
     return answers.entrySet().stream()
-        .filter(call -> call.getValue().status < 300)
+        .filter(call -> call.getValue().status < 300 || call.getValue().status == 402)
         .map(call -> quote(call.getKey()) + "," + quote(call.getValue().body) + "\n")
         .collect(Collectors.joining());
   }

@@ -60,6 +60,8 @@ public class IdempotentCaller {
   /** Null if the consumer makes no calls, and until its folder is loaded. */
   private volatile RouteVersion routeVersion;
 
+  private volatile String keySuffix;
+
   IdempotentCaller(
       RequestRunner route,
       OpenCalls openCalls,
@@ -75,6 +77,7 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
+    keySuffix = KeySuffix.of(folder.camel(), folder.callDefinitions());
     routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
   }
@@ -84,13 +87,14 @@ public class IdempotentCaller {
   }
 
   /** What a restore has to know of the consumer's call. The fields are null if it has none. */
-  public record Description(Long repeatSeconds, String routeVersion, String filesVersion) {}
+  public record Description(
+      Long repeatSeconds, String routeVersion, String filesVersion, String keySuffix) {}
 
   public Description describe() {
     RouteVersion version = routeVersion;
     return version == null
-        ? new Description(hasRoute ? repeatSeconds : null, null, null)
-        : new Description(repeatSeconds, version.hash(), version.files());
+        ? new Description(hasRoute ? repeatSeconds : null, null, null, null)
+        : new Description(repeatSeconds, version.hash(), version.files(), keySuffix);
   }
 
   public Pace pace() {

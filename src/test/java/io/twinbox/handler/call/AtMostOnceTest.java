@@ -136,6 +136,27 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
+  void aRefusalWithStatus200CanBeSentAgain() {
+    respond(200, "unusable");
+    mail("a");
+    eventually().until(() -> count("inbox_message WHERE call_state = 'carried out'") == 1);
+    respond(200, "sent");
+
+    // It is refused while the handler is being tried again.
+    eventually()
+        .ignoreExceptions()
+        .until(
+            () ->
+                operate("call-resend", Map.of("id", "a", "refusal", "unusable"))
+                    .get(0)
+                    .get("requested")
+                    .equals(1L));
+
+    assertThat(awaitResponses(1)).containsExactly("sent");
+    assertThat(service.requests()).hasSize(2);
+  }
+
+  @Test
   void aMailWhoseGatewayAnswers502IsSentOnceDespiteDuplicatesAndReplays() {
     respond(502, "");
     mail("first");

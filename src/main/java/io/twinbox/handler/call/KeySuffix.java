@@ -1,0 +1,57 @@
+package io.twinbox.handler.call;
+
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.Texts;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.ChoiceDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.ToDefinition;
+
+/** Finds the suffix of the idempotency key by which one row of an export shows a whole call. */
+final class KeySuffix {
+
+  private static final Pattern FIXED =
+      Pattern.compile("(?i)\\$\\{headers?\\.Idempotency-Key}([^${]*)");
+  private static final int SEVERAL = 2;
+
+  private KeySuffix() {}
+
+  /** Returns null unless the call certainly has one request, and always the same suffix. */
+  static String of(CamelContext camel, List<RouteDefinition> routes) {
+    List<String> keys =
+        Steps.of(routes).stream()
+            .flatMap(step -> Steps.headers(step).stream())
+            .filter(header -> Texts.KEY_NAME.matcher(header.getName()).find())
+            .map(header -> Steps.text(header.getExpression()))
+            .toList();
+    if (routes.size() != 1 || keys.size() != 1 || requests(camel, routes.get(0).getOutputs()) > 1) {
+      return null;
+    }
+    Matcher key = FIXED.matcher(keys.get(0));
+    return key.matches() ? key.group(1) : null;
+  }
+
+  /** Counts the requests on the longest way through these steps. */
+  private static int requests(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+    int count = 0;
+    for (ProcessorDefinition<?> step : steps) {
+      if (step instanceof ChoiceDefinition choice) {
+        count +=
+            Steps.branches(choice).stream().mapToInt(it -> requests(camel, it)).max().orElse(0);
+      } else if (step instanceof ToDefinition to) {
+        count += Steps.name(to.getEndpointUri(), camel).startsWith("http") ? 1 : 0;
+      } else if (step.getShortName().matches("doTry|enrich")) {
+        count += SEVERAL;
+      } else {
+        count +=
+            requests(camel, step.getOutputs())
+                * (step.getShortName().equals("filter") ? 1 : SEVERAL);
+      }
+    }
+    return count;
+  }
+}

@@ -1,0 +1,267 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tries every state of a call with every way to change it. JMX and the console run the same files
+ * as the commands.
+ */
+class CallDecisionsTest extends HeldDatabaseTestBase {
+
+  /** The column in OUTCOMES, the state, the message's attempts, and the columns of its call. */
+  private static final List<String[]> STATES =
+      table(
+          """
+      a | none                                   | 1 |
+      b | none, untried                          | 0 |
+      c | not carried out                        | 1 | open_calls = 0
+      d | carried out                            | 1 | answer = 'refusal'
+      e | carried out                            | 1 | answer = 'success', at_most_once = true
+      f | carried out, several requests          | 1 | answer = 'refusal', partly_done = true
+      g | carried out, in use                    | 1 | answer = 'refusal', running = ARRAY[now()]
+      h | in flight                              | 1 | running = ARRAY[now()], doubt = 'recent', at_most_once = true
+      i | unknown                                | 1 | doubt = 'settled'
+      j | unknown, at most once                  | 1 | at_most_once = true
+      k | unknown, partly done                   | 1 | partly_done = true
+      l | unknown, partly done, at most once     | 1 | partly_done = true, at_most_once = true
+      m | unknown, in doubt, recent              | 0 | doubt = 'recent'
+      n | unknown, in doubt, recent, was failing | 1 | doubt = 'recent'
+      o | unknown, in doubt                      | 1 | doubt = 'old', at_most_once = true
+      p | unknown, in doubt, unclear             | 0 | doubt = 'unclear'
+      q | unknown, in doubt, recent, partly done | 1 | doubt = 'recent', partly_done = true
+      r | unknown, in doubt, partly done         | 1 | doubt = 'old', partly_done = true
+      s | unknown, in doubt                      | 0 | doubt = 'unclear', waived = true
+      """);
+
+  /**
+   * A dot: skipped. R: replayed. S: replayed, and its doubt is settled. A: answered. K: made with a
+   * new key. M: made with its key. W: waived. D: discarded.
+   */
+  private static final List<String[]> OUTCOMES =
+      table(
+              """
+      abcdefghijklmnopqrs | way
+      R.RRRRRRRRRR....... | inbox-replay
+      R.RRRRRRRRRR....... | inbox-replay --error-like=422
+      R.RRRRRRRRRR....... | inbox-replay --error-like=service
+      R.RRRRRRRRRR....... | inbox-replay --error-like=%
+      ................... | inbox-replay --error-like=key
+      .......R....SS..S.. | inbox-replay --error-like=call~is~recent
+      .R.....R....SS..S.. | inbox-replay --error-like=Restored
+      RRRRRRRRRRRR....... | inbox-replay --ids=IDS
+      RRRRRRRRRRRRS...... | SELECT inbox_replay(ARRAY[IDS], 'r')
+      RRRRRRRRRRRRS...... | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
+      R.RRRRRRRRRR....... | SELECT inbox_replay('charges', 'r', NULL)
+      R.RRRRRRRRRR....... | SELECT inbox_replay('charges', 'r', '422')
+      R.R................ | SELECT inbox_replay('charges', 'r', NULL, max_rows => 2)
+      .......R....SS..S.. | SELECT inbox_replay('charges', 'r', 'call is recent')
+      ..AAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
+      ..AAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
+      ....A....A.A..A.... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
+      ..K................ | call-repeat
+      ..K................ | SELECT call_repeat(ARRAY[IDS], false, 'r')
+      ........KK..KKKK..W | call-never-made --ids=IDS
+      ........KK..KKKK..W | SELECT call_repeat(ARRAY[IDS], true, 'r')
+      ........KKKKKKKKKKW | call-start-over --ids=IDS
+      ........KKKKKKKKKKW | SELECT call_start_over(ARRAY[IDS], 'r')
+      ...K............... | call-resend --id=EACH --refusal=refus
+      ................... | call-resend --id=IDS --refusal=refus
+      .......A....AAAAAAA | call-settle --made=DIR/all.csv
+      ............MMM...W | call-settle --made=DIR/none.csv --others=make
+      ............MMMM..W | call-settle --made=DIR/none.csv --others=make-all
+      ............MMMM..W | SELECT call_settle(ARRAY[IDS], false, 'r')
+      ............WWWW..W | call-settle --made=DIR/none.csv --others=waive
+      ............WWWW..W | SELECT call_settle(ARRAY[IDS], true, 'r')
+      .W................. | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
+      DDDDDDD.DDDDDDDDDDD | inbox-discard --ids=IDS
+      """)
+          .stream()
+          .skip(1)
+          .toList();
+
+  private static final String READ_OUTCOMES =
+      """
+      SELECT string_agg(CASE
+          WHEN discarded_at IS NOT NULL THEN 'D'
+          WHEN to_jsonb(c) IS NOT DISTINCT FROM to_jsonb(old) THEN CASE WHEN replay THEN 'R' ELSE '.' END
+          WHEN c.waived AND call_state(l, c) = 'not carried out' THEN 'W'
+          WHEN NOT replay THEN '!'
+          WHEN c.answer = 'found' THEN 'A'
+          WHEN call_state(l, c) = 'not carried out' AND NOT c.partly_done THEN CASE c.key_number WHEN 1 THEN 'M' ELSE 'K' END
+          WHEN c.doubt = 'settled' AND c.key_number = 1 THEN 'S'
+          ELSE '!'
+        END, '' ORDER BY id)
+      FROM transactional_inbox_dead_letter AS l
+      LEFT JOIN transactional_inbox_call AS c USING (consumer, idempotency_key)
+      LEFT JOIN original_call AS old USING (consumer, idempotency_key)
+      """;
+
+  private static List<String[]> table(String text) {
+    return text.lines().map(line -> line.split(" *\\| *", -1)).toList();
+  }
+
+  @BeforeEach
+  void aDeadLetterInEachState() throws IOException {
+    for (String[] state : STATES) {
+      jdbc.update(
+          """
+          INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, due_at)
+          VALUES ('charges', ?, '', '', '{}', '', CAST(? AS int), 'infinity')
+          """,
+          state[0],
+          state[2]);
+      if (!state[3].isEmpty()) {
+        jdbc.update(
+            "INSERT INTO transactional_inbox_call VALUES ('charges', ?); UPDATE transactional_inbox_call SET %s WHERE idempotency_key = ?"
+                .formatted(state[3]),
+            state[0],
+            state[0]);
+      }
+    }
+    jdbc.execute(
+        """
+        UPDATE transactional_inbox_dead_letter AS l
+        SET reason = concat_ws('. Before that: ', (SELECT call_doubt_reason(doubt) FROM transactional_inbox_call WHERE idempotency_key = l.idempotency_key),
+                               CASE WHEN attempts > 0 THEN 'The service answered 422' WHEN idempotency_key = 'b' THEN 'Restored. It has no event_key' END);
+        CREATE TABLE original_call AS TABLE transactional_inbox_call
+        """);
+    topicFile("none.csv", "first,paid");
+    topicFile(
+        "all.csv",
+        STATES.stream().map(state -> state[0] + ",found\n").collect(Collectors.joining()));
+  }
+
+  @Test
+  void eachWayChangesOnlyTheStatesThatAllowIt() {
+    assertThat(jdbc.queryForList("SELECT state FROM inbox_call ORDER BY id", String.class))
+        .isEqualTo(STATES.stream().map(state -> state[1]).toList())
+        .containsAll(jdbc.queryForList("SELECT state FROM call_rule", String.class));
+
+    assertThat(OUTCOMES)
+        .allSatisfy(way -> assertThat(outcomes(way[1])).as(way[1]).isEqualTo(way[0]));
+
+    // Nothing offers a repair that would be skipped.
+    for (Map<String, Object> offer :
+        jdbc.queryForList(
+            """
+        SELECT CAST(id AS int), call.state, string_to_table(r.repairs, ', ') AS repair
+        FROM inbox_call AS call, unnest(ARRAY['dead', 'failing']) AS message, twinbox_repairs('inbox', message, call.state, true) AS r
+        """)) {
+      assertThat(OUTCOMES)
+          .as("%s", offer)
+          .anyMatch(
+              way ->
+                  way[1].matches(offer.get("repair") + "( --ids?=.*)?")
+                      && way[0].charAt((int) offer.get("id") - 1) != '.');
+    }
+  }
+
+  private String outcomes(String way) {
+    List<String> ids = IntStream.rangeClosed(1, STATES.size()).mapToObj(Integer::toString).toList();
+    String command = way.replace("IDS", String.join(",", ids));
+    if (way.startsWith("SELECT")) {
+      jdbc.execute("BEGIN; SET LOCAL ROLE restorer; %s; COMMIT".formatted(command));
+    } else {
+      for (String id : way.contains("EACH") ? ids : List.of("")) {
+        run(
+            Stream.of((command + " --reason=r --yes").split(" "))
+                .map(
+                    word ->
+                        word.replace('~', ' ')
+                            .replace("EACH", id)
+                            .replace("DIR", topicDir.toString()))
+                .toArray(String[]::new));
+      }
+    }
+    String outcomes = jdbc.queryForObject(READ_OUTCOMES, String.class);
+    jdbc.execute(
+        """
+        UPDATE transactional_inbox_dead_letter SET replay = false, discarded_at = NULL;
+        DELETE FROM transactional_inbox WHERE idempotency_key <> 'first';
+        DELETE FROM transactional_inbox_call;
+        INSERT INTO transactional_inbox_call TABLE original_call
+        """);
+    return outcomes;
+  }
+
+  @Test
+  void aDecisionWaitsForAnAttemptThatIsBeginning() throws Exception {
+    try (Connection pod = jdbc.getDataSource().getConnection()) {
+      pod.setAutoCommit(false);
+      Databases.jdbc(pod)
+          .getJdbcOperations()
+          .execute("SELECT call_begin('charges', 'd', NULL, true, 'r', true, '1 hour')");
+      CompletableFuture<Integer> repair =
+          CompletableFuture.supplyAsync(() -> commit("call-resend --id=d --refusal=refusal"));
+      eventually()
+          .until(
+              () ->
+                  count(
+                          "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                      > 0);
+      pod.commit();
+      repair.join();
+    }
+
+    assertThat(count("transactional_inbox_call WHERE key_number > 1")).isZero();
+  }
+
+  @Test
+  void noOtherRepairWritesACall() throws IOException {
+    String writes = "(?is).*(UPDATE|INTO|DELETE\\s+FROM)\\s+transactional_inbox_call.*";
+    List<String> writers =
+        new ArrayList<>(
+            jdbc.queryForList(
+                "SELECT proname FROM pg_proc WHERE pronamespace = to_regnamespace('public') AND concat(prosrc, pg_get_function_sqlbody(oid)) ~ ?",
+                String.class,
+                writes));
+    try (Stream<Path> files = Files.walk(Path.of("sql"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.toString().matches("sql/(schema|functions/|call/|consume/).*")
+            && Files.readString(file).matches(writes)) {
+          writers.add(file.toString());
+        }
+      }
+    }
+
+    assertThat(writers)
+        .as("A repair has to go through call_decide")
+        .containsExactlyInAnyOrder(
+            "call_decide",
+            // These record an attempt, or lock it out.
+            "call_begin",
+            "call_files_changed",
+            "call_prevent",
+            "inbox_read_old_error",
+            // These only add doubt.
+            "call_doubt",
+            "inbox_restore_calls",
+            // These are for messages that have had no attempt, or will have no more.
+            "inbox_store_history",
+            "inbox_erase_message",
+            "inbox_remove_content");
+  }
+
+  @Test
+  void theManualShowsTheRules() throws IOException {
+    assertThat(Files.readString(Path.of("docs/architecture.md")))
+        .contains(
+            jdbc.queryForObject(
+                "SELECT string_agg(format('| %s | `%s` |', state, array_to_string(allows, '`, `')), E'\\n' ORDER BY caution) FROM call_rule",
+                String.class));
+  }
+}

@@ -1,0 +1,156 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What an export proves. The message "first" was applied a day before the backup. */
+class CallSettleCommandTest extends HeldDatabaseTestBase {
+
+  @Test
+  void theServicesRecordsSettleCallsAsASpreadsheetSavesThem() throws IOException {
+    List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
+    repair("restore");
+    String file =
+        "\uFEFF%s,\"{\"\"id\"\": 1}\"\r\n %s/2-refund ,\r\n%s,one\r\n%3$s/2,two\r\nfirst,applied\r\n"
+            .formatted(keys.toArray());
+
+    assertThat(settle("--others=waive --ids=d", file)).as("%s", err).isZero();
+    assertThat(settle("--others=make --suffix=-refund", file)).isOne();
+
+    assertThat(out.toString()).contains("several rows");
+    assertThat(calls()).containsExactly("a {\"id\": 1}", "b ", "c recent", "d waived", "e settled");
+  }
+
+  @Test
+  void noCallIsMadeFromAFileThatMayBeTheWrongOne() throws IOException {
+    String key = emit("a");
+    repair("restore");
+
+    assertThat(settle("--others=make", key + " paid\n")).isEqualTo(2);
+    assertThat(settle("--others=make", "paid," + key + "\n")).isOne();
+    assertThat(out.toString()).contains("does not know").doesNotContain("make-all");
+    assertThat(calls()).containsExactly("a recent");
+
+    assertThat(settle("--others=make", "Idempotency key,response\nfirst,paid")).isZero();
+    assertThat(calls()).containsExactly("a settled");
+    // Its call may have been made since the export.
+    jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
+    settle("--others=make", "");
+    assertThat(out.toString()).contains("No call is in doubt");
+  }
+
+  @Test
+  void anEmptyExportOrItsFirstPageMakesNoCall() throws IOException {
+    String older = emit("older");
+    String newer = emit("newer");
+    emit("never made");
+    Instant advised =
+        Instant.parse(repair("restore").replaceFirst("(?s).*carried out since (\\S+).*", "$1"));
+    jdbc.execute("INSERT INTO transactional_inbox VALUES ('charges', 'since-the-restore')");
+
+    for (String file : List.of("", "key,response\n", "since-the-restore,3\n" + newer + ",2\n")) {
+      assertThat(settle("--others=make", file)).isOne();
+      assertThat(out.toString()).contains("may be incomplete").doesNotContain("make-all");
+    }
+    assertThat(calls()).containsExactly("older recent", "newer 2", "never made recent");
+
+    assertThat(
+            count(
+                "transactional_inbox WHERE idempotency_key = 'first' AND created_at > '%s'"
+                    .formatted(advised)))
+        .isOne();
+    assertThat(settle("--others=make", older + ",1\nfirst,0\n")).isZero();
+    assertThat(calls()).containsExactly("older 1", "newer 2", "never made settled");
+  }
+
+  @Test
+  void aCallThatWasOpenAtTheBackupNeedsAnExportFromBeforeIt() throws IOException {
+    jdbc.update(
+        """
+        INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at) SELECT 'charges', ?, active_at + '2 seconds' FROM twinbox_database;
+        INSERT INTO transactional_inbox SELECT 'charges', 'second-' || n, active_at + n * interval '1 second' FROM twinbox_database, unnest(ARRAY[1, 3]) AS n
+        """,
+        emit("open"));
+    repair("restore");
+
+    assertThat(settle("--others=make", "second-3,paid")).isOne();
+    assertThat(settle("--others=make", "second-1,paid")).isZero();
+  }
+
+  @Test
+  void statingHowFarAnExportReachesLiftsOnlyThatCheck() throws IOException {
+    emit("a");
+    put("without a key");
+    repair("restore");
+    String options = "--others=make --complete-since=2020-01-01";
+
+    settle("--others=make --complete-since=" + Instant.now().minusSeconds(1800), "");
+    settle(options, "unknown,paid");
+    InputStream original = System.in;
+    try {
+      System.setIn(InputStream.nullInputStream());
+      assertThat(commit("call-settle --made=- " + options)).isEqualTo(2);
+    } finally {
+      System.setIn(original);
+    }
+    assertThat(calls()).containsExactly("a recent", "without a key unclear");
+
+    settle(options, "");
+    assertThat(calls()).containsExactly("a settled", "without a key unclear");
+  }
+
+  @Test
+  void anotherConsumersRowsNeitherAnswerACallNorProveAnything() throws IOException {
+    List<String> keys = List.of(emit("a"), emit("b"));
+    repair("restore");
+    jdbc.execute(
+        "UPDATE transactional_inbox_consumer SET key_suffix = '/payout', key_suffix_route = 'r', route_version = 'r'");
+    String charges =
+        "first/charge,ch_0\n%s/charge,ch_1\n%s/charge,ch_2\n".formatted(keys.toArray());
+
+    for (String others : List.of("make --foreign=/charge", "make", "make-all", "waive")) {
+      assertThat(settle("--others=" + others, charges)).isOne();
+    }
+    assertThat(out.toString()).contains("/charge", "--foreign");
+    assertThat(calls()).containsExactly("a recent", "b recent");
+
+    String both =
+        charges + "other-topic/charge,ch_3\nfirst/payout,po_0\n" + keys.get(0) + "/2/payout,po_1\n";
+    assertThat(settle("--others=make --foreign=/charge", both)).isZero();
+    assertThat(calls()).containsExactly("a po_1", "b settled");
+  }
+
+  @Test
+  void theFirstOfTwoRequestsDoesNotAnswerACall() throws IOException {
+    Object[] keys = {emit("whole"), emit("half"), emit("none")};
+    repair("restore");
+    String file = "first/one,1\nfirst/two,2\n%s/one,1\n%1$s/two,2\n%2$s/one,1\n".formatted(keys);
+
+    assertThat(settle("--others=make", file)).isOne();
+    assertThat(settle("--others=make", file.replace("/one", ""))).isOne();
+    assertThat(calls()).containsExactly("whole recent", "half recent", "none recent");
+
+    assertThat(settle("--others=make --suffix=/t*", file)).isOne();
+    assertThat(calls()).containsExactly("whole 2", "half recent", "none settled");
+  }
+
+  @Test
+  void aDryRunCountsTheCallsAndPrintsTheCommandThatMakesThem() throws IOException {
+    emit("a");
+    repair("restore");
+    topicFile("export.csv", "first,paid");
+
+    assertThat(run("call-settle", "--others=make", "--made=" + topicDir.resolve("export.csv")))
+        .isZero();
+    assertThat(out.toString()).contains("1  would be made");
+    assertThat(calls()).containsExactly("a recent");
+
+    assertThat(run(err.toString().replaceFirst("(?s).*\\.jar ", "").strip().split(" "))).isZero();
+    assertThat(calls()).containsExactly("a settled");
+  }
+}
