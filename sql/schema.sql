@@ -492,10 +492,12 @@ SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
 -- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
 CROSS JOIN LATERAL (
-  SELECT CASE WHEN i.consumer IS NULL THEN call_state(l, c) ELSE 'none' END
-  FROM (SELECT) AS one
+  SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
+  -- Passing l itself into this subquery would read its payload.
+  FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
+  WHERE same.id = l.id
   OFFSET 0) AS call (state)
 JOIN call_rule AS rule USING (state)
 WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
@@ -696,7 +698,8 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       -- The states dead and retrying, written so that PostgreSQL can estimate them.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
-        AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key)
+        -- As a join, PostgreSQL would expect this to leave one row, and choose plans that take minutes for a large group.
+        AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
       -- When Pub/Sub rejected an event is not recorded.
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,

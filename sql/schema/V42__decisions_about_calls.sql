@@ -86,10 +86,12 @@ SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
 -- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
 CROSS JOIN LATERAL (
-  SELECT CASE WHEN i.consumer IS NULL THEN call_state(l, c) ELSE 'none' END
-  FROM (SELECT) AS one
+  SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
+  -- Passing l itself into this subquery would read its payload.
+  FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
+  WHERE same.id = l.id
   OFFSET 0) AS call (state)
 JOIN call_rule AS rule USING (state)
 WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
