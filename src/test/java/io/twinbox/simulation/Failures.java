@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * How the operator follows the advice of the command failures, with the services' records at hand.
@@ -33,8 +34,7 @@ final class Failures {
 
   final Exports exports;
 
-  /** Chooses the replay that comes before call-settle. Null for none. */
-  Integer hastyReplay;
+  boolean isHasty;
 
   Failures(World world, Operator operator) {
     this.world = world;
@@ -85,9 +85,9 @@ final class Failures {
       }
     }
     if (doubtAdvice != null) {
-      if (hastyReplay != null) {
+      if (isHasty) {
         world.story.count(Kind.HASTE);
-        operator.replayAll(consumer, hastyReplay);
+        IntStream.range(0, 6).forEach(way -> operator.replayAll(consumer, way));
       }
       settleDoubts(
           consumer, inDoubt, SETTLE.matcher(doubtAdvice).results().findAny().orElseThrow());

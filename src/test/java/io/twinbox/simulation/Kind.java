@@ -38,9 +38,9 @@ enum Kind {
   /** What the runbook says to do when a handler is fixed. */
   REPLAY_ALL(Use.SOMETIMES, 2),
   /** An order's charge is refused, and the operator picks one of the offered repairs at once. */
-  REFUSED_ORDER(Use.SOMETIMES, 2),
-  /** From now on, the operator tries a replay before settling calls in doubt. */
-  HASTE(Use.SOMETIMES, 1),
+  REFUSED_ORDER(Use.ORDER, 4),
+  /** From now on, the operator tries each kind of replay before settling calls in doubt. */
+  HASTE(Use.ALWAYS, 2),
   /**
    * From now on, the first try at each export is empty, cut off, or has another consumer's rows.
    */

@@ -176,12 +176,17 @@ final class Model {
    */
   void checkVerdict(
       String verdict, Instant since, Instant until, boolean isDefaultSpan, IntPredicate onlyWaits) {
+    // inbox-restore can give the ledger its past after all. What that lacks is then a difference.
+    boolean pastCounts =
+        !isDefaultSpan
+            || (verdict.equals("different")
+                && notForLedger.stream().anyMatch(n -> count.applyAsInt(Effect.BOOKING, n) > 0));
     Collection<Integer> unbooked =
         orders.stream()
             .filter(o -> o.origin == Origin.QUERY && !o.at.isBefore(since) && o.at.isBefore(until))
             .map(Order::number)
             .filter(n -> count.applyAsInt(Effect.BOOKING, n) == 0)
-            .filter(n -> !(isDefaultSpan && notForLedger.contains(n)))
+            .filter(n -> pastCounts || !notForLedger.contains(n))
             .toList();
     if (verdict.equals("balanced") && !unbooked.isEmpty()) {
       throw new Violation("Wrongly balanced", "orders %s are not booked".formatted(unbooked));

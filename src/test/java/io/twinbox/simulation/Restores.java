@@ -115,16 +115,36 @@ final class Restores {
             : restored.stream()
                 .map(database -> " --backup=" + backup + machines.option(database))
                 .toList();
+    Instant restoredTo = backup;
     backup = null;
     printed = "";
     tasks.addAll(List.of(Task.values()));
     if (way == Way.SNAPSHOT_WITHOUT_PODS) {
       forgotten = forgotten == Task.END_HOLD ? null : forgotten;
       finish();
+      machines.consumers.stream()
+          .filter(running::contains)
+          .forEach(consumer -> bringBackIfNew(consumer, restoredTo));
       running.forEach(Pod::start);
     } else if (choice / 144 < 2) {
       finish();
     }
+  }
+
+  /** Step 1 asks for this, because restore does not know a consumer from after the backup. */
+  private void bringBackIfNew(Pod consumer, Instant restoredTo) {
+    if (operator.hasAlert(
+        "transactional_inbox_consumer WHERE consumer = '%s'".formatted(consumer.name))) {
+      return;
+    }
+    if (consumer == machines.billing && changes.history != null) {
+      changes.runHistory();
+    }
+    operator.run(
+        consumer,
+        "inbox-restore --restored --backup=%s --stopped=%s%s"
+            .formatted(restoredTo, world.now(), COMMIT));
+    changes.discardAgain(consumer);
   }
 
   void finish() {

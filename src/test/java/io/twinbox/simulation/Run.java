@@ -119,8 +119,9 @@ final class Run {
         place(kind, Origin.SERVICE, Duration.ZERO, choice);
         world.flow();
         failures.settle(choice);
+        world.flow();
       }
-      case HASTE -> failures.hastyReplay = choice;
+      case HASTE -> failures.isHasty = true;
       case BAD_EXPORT -> failures.exports.flaw = pick(List.of(Exports.Flaw.values()), choice);
       case PUT_OFF -> operator.putsOff = true;
       case RUN_OLD_REPAIR -> operator.runOldRepair(choice);

@@ -162,6 +162,19 @@ class SimulationTest {
     assertHolds("FAIL_AFTER_ACTING EVENT PUBLISH DELIVER:1 DAYS_PASS");
   }
 
+  @Test
+  @Tag("slow")
+  void aConsumerFromAfterTheBackupGetsItsEventsAlthoughNoPodWasRunning() {
+    assertHolds("BACK_UP EVENT_WITHOUT_KEY ADD_LEDGER TWO_DATABASES FLOW RESTORE:718");
+    assertHolds("BACK_UP TWO_DATABASES ADD_BILLING REFUSED_ORDER RESTORE:202");
+  }
+
+  @Test
+  @Tag("slow")
+  void aReplayByAnOldErrorRepeatsNoCallThatWasMadeUnderANewKey() {
+    assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();

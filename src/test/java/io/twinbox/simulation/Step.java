@@ -38,6 +38,10 @@ record Step(Kind kind, int choice) {
       steps.add(random.nextInt(backup, STEPS), new Step(Kind.RESTORE, random.nextInt(CHOICES)));
       steps.add(backup, new Step(Kind.BACK_UP, 0));
     }
+    if (random.nextBoolean()) {
+      // Otherwise most backups are from before the first charge, and leave no recent doubt.
+      steps.addAll(0, parse("EVENT FLOW"));
+    }
     return steps;
   }
 
