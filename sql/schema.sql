@@ -319,7 +319,7 @@ CREATE INDEX transactional_inbox_dead_letter_order ON transactional_inbox_dead_l
 CREATE INDEX transactional_inbox_dead_letter_replay ON transactional_inbox_dead_letter (consumer, id) WHERE replay;
 CREATE TRIGGER transactional_inbox_dead_letter_note_failure BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_note_failure();
 CREATE TRIGGER transactional_inbox_dead_letter_pass_on_doubt AFTER DELETE ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_pass_on_doubt();
-CREATE TRIGGER transactional_inbox_dead_letter_read_old_error BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_read_old_error();
+CREATE TRIGGER transactional_inbox_dead_letter_read_old_error BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW WHEN (new.reason !~~ 'Restored. %'::text) EXECUTE FUNCTION inbox_read_old_error();
 
 -- How often the handler has failed for a message so far, over all pods.
 CREATE TABLE transactional_inbox_failure (

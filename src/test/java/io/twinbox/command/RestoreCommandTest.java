@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code restore} decides, and what it leaves to the operator. */
 class RestoreCommandTest extends HeldDatabaseTestBase {
@@ -39,6 +41,32 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         .asString()
         .contains("call-settle")
         .doesNotContain("replay");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          unknown, in doubt              | 502, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made
+          unknown, in doubt, partly done | An earlier request has succeeded. The service answered 502
+          """)
+  void anErrorInTheBackupDoesNotKeepTheHoldFromEnding(String state, String error) {
+    jdbc.execute(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('charges', 'k')");
+    jdbc.update(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, due_at)
+        VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
+        """,
+        error);
+    // This skips the call that is partly done.
+    jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
+
+    assertThat(repair("restore")).contains("The hold has ended");
+
+    assertThat(jdbc.queryForList("SELECT state FROM inbox_call", String.class))
+        .containsExactly(state);
   }
 
   @Test
