@@ -60,7 +60,7 @@ final class Changes {
       discard(consumer, order);
       if (!stored(consumer).containsValue(order)) {
         world.story.count(Kind.DISCARD);
-        world.model.forbid(consumer.name, order, Model.DROPPED);
+        world.model.discard(consumer.name, order);
         sinceBackup.add(new Drop(List.of(consumer), order, null));
       } else {
         world.model.excuse(consumer.name, order);

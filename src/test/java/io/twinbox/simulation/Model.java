@@ -66,6 +66,7 @@ final class Model {
   final List<Order> orders = new ArrayList<>();
   private final ToIntBiFunction<Effect, Integer> count;
   private final Set<Case> excused = new HashSet<>();
+  private final Set<Case> discarded = new HashSet<>();
   private final Set<Integer> notForLedger = new HashSet<>();
   private final Map<Outcome, String> forbidden = new HashMap<>();
 
@@ -86,6 +87,11 @@ final class Model {
         forbidden.putIfAbsent(new Outcome(effect, order), why);
       }
     }
+  }
+
+  void discard(String consumer, int order) {
+    discarded.add(new Case(consumer, order));
+    forbid(consumer, order, DROPPED);
   }
 
   /** The order may or may not take effect. */
@@ -163,6 +169,11 @@ final class Model {
     return excused.contains(new Case(consumer, order));
   }
 
+  private boolean hasReachedLedger(int order) {
+    return count.applyAsInt(Effect.BOOKING, order) > 0
+        || discarded.contains(new Case("ledger", order));
+  }
+
   private boolean isDue(Effect effect, int order) {
     return !isExcused(effect.consumer, order)
         && (!effect.consumer.equals("mail") || count.applyAsInt(Effect.BOOKING, order) > 0);
@@ -180,7 +191,7 @@ final class Model {
     boolean pastCounts =
         !isDefaultSpan
             || (verdict.equals("different")
-                && notForLedger.stream().anyMatch(n -> count.applyAsInt(Effect.BOOKING, n) > 0));
+                && notForLedger.stream().anyMatch(this::hasReachedLedger));
     Collection<Integer> unbooked =
         orders.stream()
             .filter(o -> o.origin == Origin.QUERY && !o.at.isBefore(since) && o.at.isBefore(until))
