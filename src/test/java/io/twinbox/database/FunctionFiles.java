@@ -1,19 +1,20 @@
 package io.twinbox.database;
 
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.files.SqlText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.DataClassRowMapper;
@@ -21,162 +22,134 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Collects the current definition of each function from the migrations. PostgreSQL tells which
- * function a statement defines: it runs again on the migrated database, and is rolled back.
+ * Finds what {@code sql/functions} changes in a migrated database. It parses no SQL: each
+ * definition runs there, and PostgreSQL tells which functions are different afterwards.
  */
 final class FunctionFiles {
 
-  private static final Pattern CREATE =
-      Pattern.compile("(?i)\\bCREATE\\s+(?:OR\\s+REPLACE\\s+)?(FUNCTION|PROCEDURE)\\b");
-  private static final Pattern ALTER = Pattern.compile("(?i)ALTER\\s+(FUNCTION|PROCEDURE)\\b");
-
+  /** The value of a search path is left out, because R__roles.sql replaces it. */
   private static final String FUNCTIONS =
       """
-      SELECT CAST(CAST(oid AS regprocedure) AS text) AS signature, proname AS name, CAST(ctid AS text) AS row_version,
-             concat(prosrc, pg_get_function_sqlbody(oid)) AS body,
-             coalesce(regexp_replace(obj_description(oid, 'pg_proc') || ' ', '(.{1,120}) ', E'-- \\\\1\\n', 'g'), '') AS description
+      SELECT CAST(CAST(oid AS regprocedure) AS text) AS signature,
+             regexp_replace(pg_get_functiondef(oid), '\\n SET search_path TO [^\\n]*', '') AS definition,
+             CAST(proconfig AS text) LIKE '%search_path=%' IS TRUE AS has_search_path,
+             coalesce(regexp_replace(obj_description(oid, 'pg_proc'), '\\s+', ' ', 'g'), '') AS description
       FROM pg_proc
       WHERE pronamespace = CAST('public' AS regnamespace)
       """;
 
-  record Function(
-      String signature, String name, String rowVersion, String body, String description) {
+  private static final String JUST_WRITTEN =
+      FUNCTIONS + "AND xmin = CAST(pg_current_xact_id() AS xid) ORDER BY signature";
 
-    /** The first word of its name. */
-    String subject() {
-      return name.replaceFirst("^pubsub_", "").split("_", -1)[0];
+  record Function(String signature, String definition, boolean hasSearchPath, String description) {
+
+    boolean worksLike(Function other) {
+      return other != null
+          && definition.equals(other.definition)
+          && hasSearchPath == other.hasSearchPath;
     }
   }
 
-  /**
-   * @param comment the lines directly above it
-   */
-  private record Statement(String migration, String comment, String sql) {
+  /** A heading, the lines of a description, an empty line, and a definition. */
+  private record Section(String place, String description, String sql) {
 
-    boolean alters() {
-      return ALTER.matcher(sql).lookingAt();
+    static Section parse(Path file, String text) {
+      String place = "%s in %s".formatted(text.lines().findFirst().orElse(""), file);
+      String[] parts = text.split("\n\n", 2);
+      List<String> description = parts[0].lines().skip(1).toList();
+      if (parts.length < 2 || !description.stream().allMatch(line -> line.startsWith("--"))) {
+        throw new AssertionError(place + " needs an empty line before its definition");
+      }
+      String words = description.stream().map(line -> line.substring(2)).collect(joining(" "));
+      return new Section(place, words.replaceAll("\\s+", " ").strip(), parts[1].strip());
     }
   }
 
+  private final Connection connection;
   private final JdbcTemplate jdbc;
-  private final Map<String, Function> live = new HashMap<>();
-
-  /** For each signature, its last definition, and the statements that have altered it since. */
-  private final Map<String, List<Statement>> current = new HashMap<>();
+  private final Map<String, Function> migrated;
+  private final Set<String> defined = new HashSet<>();
+  private final StringBuilder changes = new StringBuilder();
 
   private FunctionFiles(Connection connection) {
+    this.connection = connection;
     jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-    functions().forEach(function -> live.put(function.signature, function));
+    migrated = query(FUNCTIONS).stream().collect(toMap(Function::signature, it -> it));
   }
 
   /**
-   * Returns the text of each file by its name.
+   * Returns the statements that give a migrated database the functions of a folder.
    *
-   * @param migrations their texts by file name, oldest first
+   * @param scratch such a database, which this changes
    */
-  static Map<String, String> of(DataSource migrated, Map<String, String> migrations, String command)
-      throws SQLException {
-    try (Connection connection = migrated.getConnection()) {
+  static String changes(Path folder, DataSource scratch) throws IOException, SQLException {
+    try (Connection connection = scratch.getConnection()) {
       FunctionFiles files = new FunctionFiles(connection);
       connection.setAutoCommit(false);
-      List<Statement> statements = new ArrayList<>();
-      migrations.forEach((name, text) -> statements.addAll(statements(name, text)));
-      Collections.reverse(statements);
-      for (Statement statement : statements) {
-        if (statement.alters() || CREATE.matcher(statement.sql).find()) {
-          files.replay(statement);
-          connection.rollback();
-        }
+      files.defineAll(sections(folder));
+      assertThat(files.migrated.keySet().stream().filter(it -> !files.defined.contains(it)))
+          .as(
+              "These functions are missing in %s. Keep them if a release has them, because programs and older pods may call them. Otherwise, write a DROP FUNCTION into the migration",
+              folder)
+          .isEmpty();
+      return files.changes.toString();
+    }
+  }
+
+  private static List<Section> sections(Path folder) throws IOException {
+    List<Section> sections = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(it -> it.toString().endsWith(".sql")).sorted().toList()) {
+        String[] parts = Files.readString(file).replace("\r\n", "\n").split("(?m)^-- ==== ");
+        assertThat(parts[0].replaceAll("--.*", ""))
+            .as("In %s, a definition needs the heading `-- ==== NAME`", file)
+            .isBlank();
+        Stream.of(parts).skip(1).forEach(text -> sections.add(Section.parse(file, text)));
       }
-      return files.texts(command);
     }
+    return sections;
   }
 
-  private static List<Statement> statements(String migration, String text) {
-    String code = new SqlText(text).code();
-    List<Statement> statements = new ArrayList<>();
-    int from = 0;
-    for (int end = code.indexOf(';'); end >= 0; end = code.indexOf(';', from)) {
-      int start = end - code.substring(from, end).stripLeading().length();
-      String above = text.substring(from, start);
-      String comment = above.substring(above.lastIndexOf("\n\n") + 1).stripLeading();
-      statements.add(new Statement(migration, comment, text.substring(start, end + 1)));
-      from = end + 1;
-    }
-    return statements;
-  }
-
-  private List<Function> functions() {
-    return jdbc.query(FUNCTIONS, new DataClassRowMapper<>(Function.class));
-  }
-
-  private void replay(Statement statement) {
-    try {
-      jdbc.execute("SET LOCAL check_function_bodies = off");
-      jdbc.execute(CREATE.matcher(statement.sql).replaceFirst("CREATE OR REPLACE $1"));
-    } catch (DataAccessException e) {
-      // It no longer fits the schema. If it should, its function is reported as having no source.
-      return;
-    }
-    for (Function function : functions()) {
-      Function original = live.get(function.signature);
-      if (original == null
-          || original.rowVersion.equals(function.rowVersion)
-          || isFound(original)) {
-        continue;
+  /** A definition that fails is tried again after the others, because it may call one of them. */
+  private void defineAll(List<Section> sections) throws SQLException {
+    List<Section> failed = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
+    for (Section section : sections) {
+      try {
+        define(section);
+        connection.commit();
+      } catch (DataAccessException e) {
+        connection.rollback();
+        failed.add(section);
+        errors.add(section.place + ": " + e.getMostSpecificCause().getMessage());
       }
-      assertThat(function.body)
-          .as("%s in %s is not what the database runs", function.signature, statement.migration)
-          .isEqualTo(original.body);
-      current.computeIfAbsent(function.signature, key -> new ArrayList<>()).add(0, statement);
+    }
+    if (failed.size() < sections.size()) {
+      defineAll(failed);
+    } else if (!failed.isEmpty()) {
+      throw new AssertionError(String.join("\n", errors));
     }
   }
 
-  private boolean isFound(Function function) {
-    List<Statement> statements = current.get(function.signature);
-    return statements != null && !statements.get(0).alters();
-  }
-
-  private Map<String, String> texts(String command) {
-    assertThat(live.values())
-        .filteredOn(function -> !isFound(function))
-        .extracting(Function::signature)
-        .as("Functions without a source. Give each a CREATE FUNCTION of its own in a migration")
-        .isEmpty();
-    // A set, because one DO block defines several forms of outbox_put.
-    Map<String, LinkedHashSet<String>> subjects = new TreeMap<>();
-    live.values().stream()
-        .sorted(Comparator.comparing(Function::signature))
-        .forEach(
-            function ->
-                subjects
-                    .computeIfAbsent(function.subject(), key -> new LinkedHashSet<>())
-                    .add(text(function)));
-    Map<String, String> files = new TreeMap<>();
-    subjects.forEach(
-        (subject, functions) ->
-            files.put(
-                subject + ".sql",
-                """
-                -- The %s functions after all migrations, for reading. Twinbox runs the files in sql/schema/, never this one.
-                -- There, R__roles.sql sets who may call each function, whose rights it has, and its search path.
-                -- Generated by: %s
-
-                %s"""
-                    .formatted(subject, command, String.join("\n", functions))));
-    return files;
-  }
-
-  private String text(Function function) {
-    StringBuilder text = new StringBuilder();
-    for (Statement statement : current.get(function.signature)) {
-      text.append(
-          statement.alters()
-              ? "\n-- From %s\n".formatted(statement.migration)
-              : "-- ==== %s, from %s\n%s\n"
-                  .formatted(function.name, statement.migration, function.description));
-      text.append(statement.comment).append(statement.sql).append('\n');
+  private void define(Section section) {
+    jdbc.execute(section.sql);
+    List<Function> functions = query(JUST_WRITTEN);
+    if (!functions.stream().allMatch(it -> it.worksLike(migrated.get(it.signature)))) {
+      changes.append("\n").append(section.sql).append("\n");
     }
-    return text.toString();
+    for (Function function : functions) {
+      if (!defined.add(function.signature)) {
+        throw new AssertionError(section.place + " is defined twice");
+      }
+      if (!function.description.equals(section.description)) {
+        changes.append(
+            "\nCOMMENT ON FUNCTION %s IS\n  '%s';\n"
+                .formatted(function.signature, section.description.replace("'", "''")));
+      }
+    }
+  }
+
+  private List<Function> query(String sql) {
+    return jdbc.query(sql, new DataClassRowMapper<>(Function.class));
   }
 }

@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -25,10 +25,19 @@ class SchemaFileTest {
   private static final Path MIGRATIONS = Path.of("sql/schema");
   private static final String REGENERATE = "mvn test -Dtest=SchemaFileTest -Dregenerate";
 
+  private static final String MIGRATION = System.getProperty("migration");
+
+  @BeforeAll
+  static void writeMigration() throws IOException, SQLException {
+    if (MIGRATION != null) {
+      NextMigration.write(Path.of("sql"), MIGRATION);
+    }
+  }
+
   @Test
   void schemaSqlIsCurrent() throws IOException {
     String schema = describe();
-    if (System.getProperty("regenerate") != null) {
+    if (MIGRATION != null || System.getProperty("regenerate") != null) {
       Files.writeString(FILE, schema);
     }
 
@@ -36,28 +45,28 @@ class SchemaFileTest {
   }
 
   @Test
-  void eachFunctionIsCurrentInTheFileOfItsSubject() throws IOException, SQLException {
-    Map<String, String> files =
-        FunctionFiles.of(
-            TwinboxTest.dataSource(TwinboxTest.createDatabase()), migrations(), REGENERATE);
-    if (System.getProperty("regenerate") != null) {
-      for (String name : fileNames(Files.createDirectories(FUNCTIONS))) {
-        Files.delete(FUNCTIONS.resolve(name));
-      }
-      for (String name : files.keySet()) {
-        Files.writeString(FUNCTIONS.resolve(name), files.get(name));
-      }
-    }
+  void theMigrationsCreateTheFunctionsAsTheirFilesHaveThem() throws IOException, SQLException {
+    assertThat(FunctionFiles.changes(FUNCTIONS, migratedDatabase()))
+        .as(
+            MIGRATION == null
+                ? "sql/functions differs from the migrations. Run: mvn test -Dtest=SchemaFileTest -Dmigration=SUBJECT"
+                : "R__roles.sql changes these functions. Give their definitions the same SECURITY DEFINER and SET search_path")
+        .isEmpty();
+  }
 
-    String advice = "Out of date. Run: " + REGENERATE;
-    assertThat(fileNames(FUNCTIONS)).as(advice).hasSameElementsAs(files.keySet());
-    files.forEach((name, text) -> assertThat(FUNCTIONS.resolve(name)).as(advice).hasContent(text));
+  private static DataSource migratedDatabase() {
+    return MIGRATION == null
+        ? TwinboxTest.dataSource(TwinboxTest.createDatabase())
+        : NextMigration.migrate(MIGRATIONS);
   }
 
   private static String describe() throws IOException {
-    JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
-    jdbc.execute("DROP TABLE effect");
-    Map<String, String> migrations = migrations();
+    JdbcTemplate jdbc = new JdbcTemplate(migratedDatabase());
+    jdbc.execute("DROP TABLE IF EXISTS effect");
+    Map<Integer, String> migrations = new TreeMap<>();
+    for (Path file : NextMigration.migrations(MIGRATIONS)) {
+      migrations.put(NextMigration.version(file), Files.readString(file));
+    }
     List<String> tables = new ArrayList<>();
     List<String> views = new ArrayList<>();
     List<String> functions = new ArrayList<>();
@@ -91,7 +100,7 @@ class SchemaFileTest {
   }
 
   /** The view as the latest migration writes it. PostgreSQL's own text differs by version. */
-  private static String view(String name, Map<String, String> migrations) {
+  private static String view(String name, Map<Integer, String> migrations) {
     return Pattern.compile("(?ms)^CREATE (?:OR REPLACE )?(VIEW " + name + "\\b.*?;)$")
         .matcher(String.join("\n", migrations.values()))
         .results()
@@ -100,37 +109,13 @@ class SchemaFileTest {
         .orElseThrow();
   }
 
-  private static String definedIn(String function, Map<String, String> migrations) {
+  private static String definedIn(String function, Map<Integer, String> migrations) {
     Pattern definition = Pattern.compile("CREATE (OR REPLACE )?FUNCTION " + function + "\\(");
     List<String> versions =
         migrations.entrySet().stream()
             .filter(migration -> definition.matcher(migration.getValue()).find())
-            .map(migration -> "V" + version(migration.getKey()))
+            .map(migration -> "V" + migration.getKey())
             .toList();
     return "--   Defined in " + String.join(", ", versions) + ".\n";
-  }
-
-  /** Returns their texts by file name, oldest first. */
-  private static Map<String, String> migrations() throws IOException {
-    Map<String, String> migrations = new TreeMap<>(Comparator.comparing(SchemaFileTest::version));
-    for (String name : fileNames(MIGRATIONS)) {
-      if (name.startsWith("V")) {
-        migrations.put(name, Files.readString(MIGRATIONS.resolve(name)));
-      }
-    }
-    return migrations;
-  }
-
-  private static int version(String migration) {
-    return Integer.parseInt(migration.substring(1, migration.indexOf("__")));
-  }
-
-  private static List<String> fileNames(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".sql"))
-          .toList();
-    }
   }
 }

@@ -169,8 +169,17 @@ public abstract class TwinboxTest {
 
   /** Creates a migrated database and returns its JDBC URL. */
   public static String createDatabase() {
+    return copyOf("template1");
+  }
+
+  public static String createEmptyDatabase() {
+    return copyOf("template0");
+  }
+
+  private static String copyOf(String template) {
     String name = "twinbox_" + DATABASES.incrementAndGet();
-    new JdbcTemplate(dataSource(POSTGRES.url())).execute("CREATE DATABASE " + name);
+    new JdbcTemplate(dataSource(POSTGRES.url()))
+        .execute("CREATE DATABASE %s TEMPLATE %s".formatted(name, template));
     return POSTGRES.url(name);
   }
 

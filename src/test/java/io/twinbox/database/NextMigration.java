@@ -1,0 +1,82 @@
+package io.twinbox.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+
+/** Writes the edits of {@code sql/functions} into a migration. */
+final class NextMigration {
+
+  private static final String GENERATED =
+      "-- The rest of this file is generated from sql/functions. See CONTRIBUTING.md.\n";
+
+  private NextMigration() {}
+
+  /**
+   * If the newest migration has this subject, only its generated part is replaced.
+   *
+   * @param sql the folder that has {@code functions} and {@code schema}
+   */
+  static void write(Path sql, String subject) throws IOException, SQLException {
+    assertThat(subject)
+        .as("Name the subject in lower case, as in -Dmigration=longer_keys")
+        .matches("(?!true$)[a-z0-9_]+");
+    Path folder = sql.resolve("schema");
+    List<Path> all = migrations(folder);
+    Path newest = all.get(all.size() - 1);
+    boolean exists = newest.toString().endsWith("__" + subject + ".sql");
+    Path file =
+        exists ? newest : folder.resolve("V%d__%s.sql".formatted(version(newest) + 1, subject));
+    String byHand = exists ? Files.readString(file).split(GENERATED, -1)[0] : "";
+    if (exists) {
+      Files.writeString(file, byHand);
+    }
+
+    String changes = FunctionFiles.changes(sql.resolve("functions"), migrate(folder));
+    if (changes.isEmpty()) {
+      throw new AssertionError("No function in sql/functions differs from the migrations");
+    }
+    Files.writeString(
+        file, (byHand.isBlank() ? "" : byHand.strip() + "\n\n") + GENERATED + changes);
+    Path roles = folder.resolve("R__roles.sql");
+    Files.writeString(
+        roles,
+        Files.readString(roles).replaceFirst("(?<=last changed in )V\\d+", "V" + version(file)));
+  }
+
+  /** Returns a new database with the migrations of this folder, not those of the last build. */
+  static DataSource migrate(Path folder) {
+    DataSource database = TwinboxTest.dataSource(TwinboxTest.createEmptyDatabase());
+    Flyway.configure()
+        .dataSource(database)
+        .locations("filesystem:" + folder)
+        .table("twinbox_schema_history")
+        .load()
+        .migrate();
+    return database;
+  }
+
+  /** Returns them oldest first. */
+  static List<Path> migrations(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> file.getFileName().toString().matches("V\\d+__.*\\.sql"))
+          .sorted(Comparator.comparing(NextMigration::version))
+          .toList();
+    }
+  }
+
+  static int version(Path migration) {
+    String name = migration.getFileName().toString();
+    return Integer.parseInt(name.substring(1, name.indexOf("__")));
+  }
+}
