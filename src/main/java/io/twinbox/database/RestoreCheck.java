@@ -1,6 +1,5 @@
 package io.twinbox.database;
 
-import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -8,11 +7,11 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.stereotype.Component;
 
@@ -22,7 +21,8 @@ import org.springframework.stereotype.Component;
  * that has not.
  */
 @Component
-public class RestoreCheck implements BeanPostProcessor {
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public class RestoreCheck {
 
   private record Heartbeat(UUID process, long beat, long nanoTime) {}
 
@@ -71,26 +71,7 @@ public class RestoreCheck implements BeanPostProcessor {
     return holdsFound.get();
   }
 
-  @Override
-  public Object postProcessAfterInitialization(Object bean, String name) {
-    if (bean instanceof HikariDataSource pool && pool.getDataSource() != null) {
-      pool.setDataSource(
-          new DelegatingDataSource(pool.getDataSource()) {
-            @Override
-            public Connection getConnection() throws SQLException {
-              return checked(super.getConnection());
-            }
-
-            @Override
-            public Connection getConnection(String user, String password) throws SQLException {
-              return checked(super.getConnection(user, password));
-            }
-          });
-    }
-    return bean;
-  }
-
-  private synchronized Connection checked(Connection connection) throws SQLException {
+  synchronized Connection checked(Connection connection) throws SQLException {
     JdbcClient jdbc = JdbcClient.create(new SingleConnectionDataSource(connection, true));
     Heartbeat last = heartbeat;
     try {

@@ -10,9 +10,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Role;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
@@ -21,7 +22,8 @@ import org.springframework.stereotype.Component;
  * an outage of the database: they stop, and go on when it ends.
  */
 @Component("sessions")
-class SessionCheck implements BeanPostProcessor, HealthIndicator, AutoCloseable {
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+class SessionCheck implements HealthIndicator, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.database");
   private static final int SECONDS_BETWEEN_CHECKS = 5;
@@ -33,22 +35,19 @@ class SessionCheck implements BeanPostProcessor, HealthIndicator, AutoCloseable 
       Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("session-check-"));
   private volatile Pooling pooling = Pooling.NONE;
 
-  @Override
+  /** Returns where the pool gets its connections from, and keeps checking those that it has. */
   @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
-  public Object postProcessBeforeInitialization(Object bean, String name) {
-    if (bean instanceof HikariDataSource pool && pool.getJdbcUrl() != null) {
-      OwnSessions sessions =
-          new OwnSessions(
-              pool.getJdbcUrl(), pool.getUsername(), pool.getPassword(), now -> follow(now, pool));
-      sessions.setConnectionProperties(pool.getDataSourceProperties());
-      pool.setDataSource(sessions);
-      thread.scheduleWithFixedDelay(
-          () -> checkAgain(pool, sessions),
-          SECONDS_BETWEEN_CHECKS,
-          SECONDS_BETWEEN_CHECKS,
-          TimeUnit.SECONDS);
-    }
-    return bean;
+  OwnSessions watch(HikariDataSource pool) {
+    OwnSessions sessions =
+        new OwnSessions(
+            pool.getJdbcUrl(), pool.getUsername(), pool.getPassword(), now -> follow(now, pool));
+    sessions.setConnectionProperties(pool.getDataSourceProperties());
+    thread.scheduleWithFixedDelay(
+        () -> checkAgain(pool, sessions),
+        SECONDS_BETWEEN_CHECKS,
+        SECONDS_BETWEEN_CHECKS,
+        TimeUnit.SECONDS);
+    return sessions;
   }
 
   /** PgBouncer's RELOAD changes the mode of connections that are open. */
