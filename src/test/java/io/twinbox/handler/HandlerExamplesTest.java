@@ -76,6 +76,30 @@ class HandlerExamplesTest extends TwinboxTest {
     eventually().until(() -> count("inbox_failing") == 1);
   }
 
+  @Test
+  void theScriptOfTheManualRunsUnchangedAndTakesEffectOnce() throws IOException {
+    String page = Files.readString(Path.of("docs/add-a-topic.md"));
+    String[] parts = page.split("## Run an SQL script unchanged")[1].split("```.*\n");
+    topicFile("handle.camel.yaml", parts[1]);
+    topicFile("close-day.sql", parts[3]);
+    jdbc.execute(
+        """
+        CREATE TABLE account (flags jsonb, fees int DEFAULT 5, blocked boolean CONSTRAINT broken CHECK (NOT blocked));
+        INSERT INTO account VALUES ('[]'), ('["overdue"]'), ('["overdue", "partner"]')
+        """);
+    createTopicAndSubscription();
+    start("consume", "twinbox.consume.check-statements=true");
+
+    publish("{}", Map.of("outbox_id", "monday"));
+    eventually().until(() -> count("inbox_failing") == 1);
+    jdbc.execute("ALTER TABLE account DROP CONSTRAINT broken");
+    publish("{}", Map.of("outbox_id", "monday"));
+
+    eventually().until(() -> backlog() == 0 && count("transactional_inbox") == 1);
+    assertThat(jdbc.queryForList("SELECT concat_ws(' ', fees, blocked) FROM account", String.class))
+        .containsExactlyInAnyOrder("5", "10 t", "10");
+  }
+
   private void assertSameRowsInATest(String example) throws Exception {
     String rows = jdbc.queryForObject("SELECT json_agg(projects) FROM projects", String.class);
     jdbc.execute("TRUNCATE projects");
