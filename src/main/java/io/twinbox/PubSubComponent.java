@@ -1,6 +1,7 @@
 package io.twinbox;
 
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.IgnoredOptions;
 import io.twinbox.consume.ConsumeProperties;
 import io.twinbox.consume.SubscriptionConsumer;
 import io.twinbox.dispatch.DispatchProperties;
@@ -58,6 +59,7 @@ public class PubSubComponent extends GooglePubsubComponent {
     int colon = remaining.lastIndexOf(':');
     endpoint.setProjectId(remaining.substring(0, colon));
     endpoint.setDestinationName(remaining.substring(colon + 1));
+    IgnoredOptions.warn("google-pubsub", parameters.keySet());
     setProperties(endpoint, parameters);
     return endpoint;
   }

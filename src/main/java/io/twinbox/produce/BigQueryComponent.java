@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.BigQuery;
+import io.twinbox.config.IgnoredOptions;
 import io.twinbox.errors.UriPath;
 import java.nio.file.Path;
 import java.util.Map;
@@ -42,6 +43,7 @@ class BigQueryComponent extends GoogleBigQuerySQLComponent {
             return new QueryProducer(this, client, file, settings);
           }
         };
+    IgnoredOptions.warn("google-bigquery-sql", parameters.keySet());
     setProperties(endpoint, parameters);
     return endpoint;
   }

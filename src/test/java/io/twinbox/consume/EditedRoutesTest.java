@@ -124,6 +124,21 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
+  void anOptionWithoutEffectIsLoggedWithoutItsValue(CapturedOutput output) throws Exception {
+    String options = "$0$1ackMode: NONE\n$1serviceAccountKey: top-secret\n";
+    load("consume", Files.readString(file("consume")).replaceFirst("( +)projectId: .*\n", options));
+
+    send("acknowledged", "event");
+
+    assertThat(effects()).containsExactly("event");
+    assertThat(backlog()).isZero();
+    assertThat(output)
+        .contains("The option ackMode of the endpoint google-pubsub has no effect")
+        .contains("The option serviceAccountKey")
+        .doesNotContain("top-secret", "The option exceptionHandler", "The option projectId");
+  }
+
+  @Test
   void theAttributeOfThePageIsOnEveryEvent() throws Exception {
     editAsThePageShows("publish");
 
