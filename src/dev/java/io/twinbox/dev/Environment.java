@@ -7,7 +7,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import io.twinbox.produce.QueryTables;
+import io.twinbox.produce.query.QueryTables;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

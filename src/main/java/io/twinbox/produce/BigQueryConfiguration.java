@@ -5,6 +5,7 @@ import com.google.cloud.bigquery.BigQuery;
 import com.google.cloud.bigquery.BigQueryOptions;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.TableFinder;
+import io.twinbox.produce.query.QueryTables;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -2,6 +2,7 @@ package io.twinbox.produce;
 
 import com.google.cloud.bigquery.BigQuery;
 import com.google.cloud.bigquery.QueryJobConfiguration;
+import io.twinbox.produce.query.RowLimit;
 import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.command.check.QueryWarnings;
 import io.twinbox.files.SqlText;
+import io.twinbox.produce.query.RowLimit;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

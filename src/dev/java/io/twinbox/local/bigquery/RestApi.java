@@ -8,7 +8,7 @@ import com.google.zetasql.Type;
 import com.google.zetasql.Value;
 import com.google.zetasql.ZetaSQLValue.ValueProto;
 import io.twinbox.local.bigquery.Faults.Call;
-import io.twinbox.produce.SingleSelectCheck;
+import io.twinbox.produce.query.SingleSelectCheck;
 import java.math.BigDecimal;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;

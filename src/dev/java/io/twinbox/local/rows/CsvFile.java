@@ -16,7 +16,7 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.rows.Notations.Cell;
 import io.twinbox.local.rows.SourceTables.Row;
-import io.twinbox.produce.QueryTables;
+import io.twinbox.produce.query.QueryTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

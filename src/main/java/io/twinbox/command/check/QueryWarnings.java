@@ -1,15 +1,15 @@
 package io.twinbox.command.check;
 
-import static io.twinbox.produce.Token.SINCE;
+import static io.twinbox.produce.query.Token.SINCE;
 
 import io.twinbox.config.QueryText;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.RowLimit;
-import io.twinbox.produce.Select;
-import io.twinbox.produce.Select.Use;
-import io.twinbox.produce.SingleSelectCheck;
-import io.twinbox.produce.Token;
+import io.twinbox.produce.query.RowLimit;
+import io.twinbox.produce.query.Select;
+import io.twinbox.produce.query.Select.Use;
+import io.twinbox.produce.query.SingleSelectCheck;
+import io.twinbox.produce.query.Token;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

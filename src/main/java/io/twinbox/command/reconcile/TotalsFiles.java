@@ -3,7 +3,7 @@ package io.twinbox.command.reconcile;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
-import io.twinbox.produce.SingleSelectCheck;
+import io.twinbox.produce.query.SingleSelectCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

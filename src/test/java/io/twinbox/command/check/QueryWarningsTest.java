@@ -7,7 +7,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.RowLimit;
+import io.twinbox.produce.query.RowLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

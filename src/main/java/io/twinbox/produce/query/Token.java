@@ -1,4 +1,4 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import io.twinbox.files.SqlText;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
   private static final int MAX_DEPTH = 100;
 
   /** Returns the outermost tokens. There are none if the parentheses do not match. */
-  static List<Token> read(SqlText sql) {
+  public static List<Token> read(SqlText sql) {
     Deque<List<Token>> outer = new ArrayDeque<>();
     List<Token> tokens = new ArrayList<>();
     Matcher found = TOKEN.matcher(withQuotes(sql));

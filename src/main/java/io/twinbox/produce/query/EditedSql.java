@@ -1,4 +1,4 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import java.util.ArrayList;
 import java.util.List;

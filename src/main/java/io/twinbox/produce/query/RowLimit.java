@@ -1,7 +1,7 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.Select.Use;
+import io.twinbox.produce.query.Select.Use;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -188,7 +188,7 @@ public final class RowLimit {
    *
    * @param column the index of the watermark
    */
-  List<Object[]> keep(List<Object[]> page, int column) {
+  public List<Object[]> keep(List<Object[]> page, int column) {
     if (limits.isEmpty()) {
       return page;
     }
@@ -211,7 +211,7 @@ public final class RowLimit {
    *
    * @param watermark where the run has started; null for a backfill, whose steps are read once
    */
-  void finish(Instant watermark, Consumer<String> warning) {
+  public void finish(Instant watermark, Consumer<String> warning) {
     limits.forEach(limit -> finish(limit, watermark, warning));
   }
 

@@ -1,4 +1,4 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Recognises a file that has other statements than one SELECT. */
 public final class SingleSelectCheck {
 
-  static final String REASON =
+  public static final String REASON =
       "Twinbox checks its columns and its cost before it runs, and uses it as a subquery. Replace"
           + " variables and temporary tables with a WITH clause, and store functions in a dataset.";
 
@@ -42,7 +42,7 @@ public final class SingleSelectCheck {
   /**
    * BigQuery may report a SELECT after temporary functions as a SELECT, and produce then runs it.
    */
-  static boolean onlyAddsFunctions(String text) {
+  public static boolean onlyAddsFunctions(String text) {
     Matcher functions =
         TEMPORARY_FUNCTIONS.matcher(new SqlText(text, SqlText.Dialect.BIGQUERY).code());
     return functions.find() && in("", text.substring(functions.end())).isEmpty();

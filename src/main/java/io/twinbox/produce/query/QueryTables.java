@@ -1,8 +1,8 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import com.google.common.collect.Iterables;
 import io.twinbox.files.SqlText;
-import io.twinbox.produce.EditedSql.Edit;
+import io.twinbox.produce.query.EditedSql.Edit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package io.twinbox.produce;
+package io.twinbox.produce.query;
 
 import io.twinbox.files.SqlText;
 import java.util.ArrayList;
