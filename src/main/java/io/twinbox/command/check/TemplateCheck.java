@@ -1,10 +1,10 @@
 package io.twinbox.command.check;
 
 import io.twinbox.errors.Finding;
-import io.twinbox.handler.camel.Html;
-import io.twinbox.handler.camel.Json;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.request.Assignments;
+import io.twinbox.handler.template.Html;
+import io.twinbox.handler.template.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

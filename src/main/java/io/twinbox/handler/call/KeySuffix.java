@@ -1,7 +1,7 @@
 package io.twinbox.handler.call;
 
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.template.Texts;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

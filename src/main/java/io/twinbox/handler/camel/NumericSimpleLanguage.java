@@ -2,6 +2,9 @@ package io.twinbox.handler.camel;
 
 import com.google.common.base.CharMatcher;
 import io.twinbox.errors.StartupException;
+import io.twinbox.handler.template.Html;
+import io.twinbox.handler.template.SimpleFunctions;
+import io.twinbox.handler.template.Template;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.twinbox.handler.request;
 
-import io.twinbox.handler.camel.Format;
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.camel.Template;
-import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.template.Format;
+import io.twinbox.handler.template.Template;
+import io.twinbox.handler.template.Texts;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

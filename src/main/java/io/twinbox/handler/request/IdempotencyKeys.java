@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
-import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;

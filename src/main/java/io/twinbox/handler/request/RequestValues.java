@@ -1,9 +1,9 @@
 package io.twinbox.handler.request;
 
-import io.twinbox.handler.camel.Format;
-import io.twinbox.handler.camel.Json;
 import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.camel.Texts;
+import io.twinbox.handler.template.Format;
+import io.twinbox.handler.template.Json;
+import io.twinbox.handler.template.Texts;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;

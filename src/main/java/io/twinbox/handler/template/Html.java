@@ -1,9 +1,9 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.google.common.html.HtmlEscapers;
 import com.google.common.net.PercentEscaper;
-import io.twinbox.handler.camel.Format.Place;
-import io.twinbox.handler.camel.Piece.Draft;
+import io.twinbox.handler.template.Format.Place;
+import io.twinbox.handler.template.Piece.Draft;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

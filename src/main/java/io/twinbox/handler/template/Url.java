@@ -1,8 +1,8 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
-import io.twinbox.handler.camel.Format.Place;
+import io.twinbox.handler.template.Format.Place;
 
 /** Keeps a value within one segment of a path, or one field of a query or a form. */
 final class Url {

@@ -1,9 +1,9 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
-import io.twinbox.handler.camel.Piece.Draft;
-import io.twinbox.handler.camel.Piece.Encoded;
-import io.twinbox.handler.camel.Piece.Escaped;
-import io.twinbox.handler.camel.Piece.Own;
+import io.twinbox.handler.template.Piece.Draft;
+import io.twinbox.handler.template.Piece.Encoded;
+import io.twinbox.handler.template.Piece.Escaped;
+import io.twinbox.handler.template.Piece.Own;
 import java.util.List;
 
 /**

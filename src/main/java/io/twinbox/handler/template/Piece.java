@@ -1,4 +1,4 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import static java.util.stream.Collectors.joining;
 

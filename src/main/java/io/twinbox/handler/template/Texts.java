@@ -1,11 +1,11 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.google.common.collect.MapMaker;
-import io.twinbox.handler.camel.Piece.Draft;
-import io.twinbox.handler.camel.Piece.Encoded;
-import io.twinbox.handler.camel.Piece.Escaped;
-import io.twinbox.handler.camel.Piece.Own;
-import io.twinbox.handler.camel.Piece.Value;
+import io.twinbox.handler.template.Piece.Draft;
+import io.twinbox.handler.template.Piece.Encoded;
+import io.twinbox.handler.template.Piece.Escaped;
+import io.twinbox.handler.template.Piece.Own;
+import io.twinbox.handler.template.Piece.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

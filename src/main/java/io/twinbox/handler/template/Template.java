@@ -1,8 +1,8 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.google.common.base.Suppliers;
-import io.twinbox.handler.camel.Piece.Own;
-import io.twinbox.handler.camel.Piece.Value;
+import io.twinbox.handler.template.Piece.Own;
+import io.twinbox.handler.template.Piece.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +37,7 @@ public final class Template extends ExpressionAdapter {
   private final Expression outsideCalls;
   private final Supplier<Parser> parsed;
 
-  Template(CamelContext camel, String text, Expression outsideCalls) {
+  public Template(CamelContext camel, String text, Expression outsideCalls) {
     this.outsideCalls = outsideCalls;
     this.parsed = Suppliers.memoize(() -> new Parser(camel, text));
   }

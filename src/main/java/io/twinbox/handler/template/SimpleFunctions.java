@@ -1,4 +1,4 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.google.common.collect.ForwardingMap;
 import java.util.Arrays;
@@ -21,7 +21,7 @@ import org.apache.camel.util.StringQuoteHelper;
  * <p>Camel splits arguments at every comma, also in a nested function, and gives a custom function
  * only one argument. Its parser looks into its cache first, so this is that cache.
  */
-final class SimpleFunctions extends ForwardingMap<String, Expression> {
+public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
   private static final String NAMES = "(map|list|minorUnits|html)\\(";
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
@@ -35,11 +35,11 @@ final class SimpleFunctions extends ForwardingMap<String, Expression> {
   private final Map<String, Expression> functions = new ConcurrentHashMap<>();
   private final CamelContext camel;
 
-  SimpleFunctions(CamelContext camel) {
+  public SimpleFunctions(CamelContext camel) {
     this.camel = camel;
   }
 
-  static boolean areUsedIn(String text) {
+  public static boolean areUsedIn(String text) {
     return USE.matcher(text).find();
   }
 

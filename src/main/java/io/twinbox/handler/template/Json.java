@@ -1,4 +1,4 @@
-package io.twinbox.handler.camel;
+package io.twinbox.handler.template;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.twinbox.handler.camel.Format.Place;
-import io.twinbox.handler.camel.Piece.Value;
+import io.twinbox.handler.template.Format.Place;
+import io.twinbox.handler.template.Piece.Value;
 import java.util.Collection;
 import java.util.Map;
 import java.util.regex.Pattern;
