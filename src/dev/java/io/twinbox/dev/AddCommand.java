@@ -1,5 +1,8 @@
 package io.twinbox.dev;
 
+import io.twinbox.dev.deploy.Deployment;
+import io.twinbox.dev.deploy.SharedFiles;
+import io.twinbox.dev.deploy.Templates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.twinbox.dev;
 
+import io.twinbox.dev.deploy.DeploymentCheck;
+import io.twinbox.dev.deploy.Environment;
 import io.twinbox.files.Folders;
 import io.twinbox.local.schema.AdminSession;
 import java.io.PrintWriter;

@@ -1,6 +1,8 @@
 package io.twinbox.dev;
 
 import io.twinbox.command.Shell;
+import io.twinbox.dev.deploy.Deployment;
+import io.twinbox.dev.deploy.Templates;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -5,6 +5,8 @@ import io.twinbox.command.Commands;
 import io.twinbox.command.LocalBackends;
 import io.twinbox.command.Shell;
 import io.twinbox.command.test.TestDatabase;
+import io.twinbox.dev.deploy.DeploymentCheck;
+import io.twinbox.dev.deploy.EnvironmentCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.local.Backends;
 import io.twinbox.local.LocalPostgres;

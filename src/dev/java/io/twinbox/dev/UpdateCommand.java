@@ -1,6 +1,8 @@
 package io.twinbox.dev;
 
 import io.twinbox.command.check.Kustomization;
+import io.twinbox.dev.deploy.Environment;
+import io.twinbox.dev.deploy.SharedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import static java.util.Map.entry;
 
@@ -25,7 +25,8 @@ import org.apache.camel.CamelContext;
  * @param consumer null for a topic alone
  * @param reported the files that the output has named
  */
-record Templates(Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
+public record Templates(
+    Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
 
   private static final Pattern TOKEN =
       Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL)%");
@@ -38,7 +39,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
   /** A service account has 30 characters, of which -maintain takes 9. */
   private static final int MAX_PREFIX_LENGTH = 21;
 
-  Templates {
+  public Templates {
     // Pub/Sub allows more, but these are also parts of the names of Google's service accounts.
     for (String name : new String[] {topic, consumer}) {
       if (name != null && !name.matches("(?!goog)[a-z][a-z0-9-]{1,19}[a-z0-9]")) {
@@ -49,19 +50,19 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     }
   }
 
-  Templates(Path project, String topic, String consumer, PrintWriter out) {
+  public Templates(Path project, String topic, String consumer, PrintWriter out) {
     this(project, topic, consumer, out, new HashSet<>());
   }
 
-  Path topicDir() {
+  public Path topicDir() {
     return project.resolve("topics").resolve(topic);
   }
 
-  Path consumerDir() {
+  public Path consumerDir() {
     return topicDir().resolve(consumer);
   }
 
-  void writeProject() throws IOException {
+  public void writeProject() throws IOException {
     // A service's repository has its own.
     write(
         "README.md",
@@ -72,11 +73,11 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     write("vscode.json", project.resolve(".vscode/settings.json"));
   }
 
-  void writeTopic() throws IOException {
+  public void writeTopic() throws IOException {
     write("topic.properties", topicDir().resolve("topic.properties"));
   }
 
-  void writeQuery() throws IOException {
+  public void writeQuery() throws IOException {
     String table = "shop." + sqlName(topic);
     write("query.sql", topicDir().resolve("query.sql"));
     write("schema.json", topicDir().resolve(table + ".schema.json"));
@@ -94,7 +95,7 @@ record Templates(Path project, String topic, String consumer, PrintWriter out, S
     changed(file);
   }
 
-  void writeConsumer() throws IOException {
+  public void writeConsumer() throws IOException {
     write("consumer.properties", consumerDir().resolve("topic.properties"));
     write("handle.camel.yaml", consumerDir().resolve("handle.camel.yaml"));
     write("store.sql", consumerDir().resolve("store.sql"));

@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.config.QueryText;
@@ -22,13 +22,13 @@ import java.util.stream.Stream;
  * A folder such as deploy or deploy-staging, with an overlay and a Terraform configuration. It
  * inherits nothing from another one.
  */
-record Environment(Path dir) {
+public record Environment(Path dir) {
 
-  static final String SETTINGS = "settings.properties";
+  public static final String SETTINGS = "settings.properties";
   static final String PROJECT = "GOOGLE_CLOUD_PROJECT";
   private static final String ACCOUNT = "${SERVICE_ACCOUNT}";
 
-  static List<Environment> in(Path project) {
+  public static List<Environment> in(Path project) {
     return Folders.list(project, "deploy*").stream()
         .filter(dir -> withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment"))
         .map(dir -> new Environment(dir.normalize()))
@@ -43,12 +43,12 @@ record Environment(Path dir) {
         .toList();
   }
 
-  List<Environment> withOthers() {
+  public List<Environment> withOthers() {
     return Stream.concat(Stream.of(this), others().stream()).toList();
   }
 
   /** The topics and consumers that it deploys. */
-  List<Path> folders() {
+  public List<Path> folders() {
     return new Kustomization(dir)
         .resources().stream()
             .map(entry -> dir.resolve(entry.path()).normalize())
@@ -57,7 +57,7 @@ record Environment(Path dir) {
   }
 
   /** The variables that all its pods get. */
-  Map<String, String> variables() {
+  public Map<String, String> variables() {
     Kustomization overlay = new Kustomization(dir);
     List<String> lines = new ArrayList<>(overlay.environment("literals"));
     overlay.environment("envs").stream()
@@ -104,7 +104,7 @@ record Environment(Path dir) {
   }
 
   /** Returns the database user of a process's account, such as orders-dispatch. */
-  String user(String account) {
+  public String user(String account) {
     String user = variables().getOrDefault("SPRING_DATASOURCE_USERNAME", "");
     return user.contains(ACCOUNT)
         ? user.replace(ACCOUNT, account).replace("${" + PROJECT + "}", googleProject())
@@ -112,7 +112,7 @@ record Environment(Path dir) {
   }
 
   /** Returns an empty string if the file does not exist. */
-  static String withoutComments(Path file) {
+  public static String withoutComments(Path file) {
     return Files.isRegularFile(file)
         ? TopicFile.read(file).replaceAll("#.*|(?m)(?<!\\S)//.*", "")
         : "";

@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,23 +8,23 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.FileSystemUtils;
 
 /** A project's copy of Twinbox's manifests and Terraform module, so that it deploys on its own. */
-record SharedFiles(Path project) {
+public record SharedFiles(Path project) {
 
   private static final String SOURCE = "io/twinbox/dev/shared/";
 
   /** The folder with the project's overlay and main.tf. A service may have a deploy of its own. */
-  Path deployDir() {
+  public Path deployDir() {
     Path deploy = project.resolve("deploy");
     boolean isTaken = Files.exists(deploy) && !isCopy(deploy.resolve("twinbox"));
     Path other = project.resolve("deploy-twinbox");
     return isTaken || Files.exists(other) ? other : deploy;
   }
 
-  Path dir() {
+  public Path dir() {
     return deployDir().resolve("twinbox");
   }
 
-  boolean exist() {
+  public boolean exist() {
     return isCopy(dir());
   }
 
@@ -33,7 +33,7 @@ record SharedFiles(Path project) {
   }
 
   /** Writes them, instead of those of another version. */
-  void write() throws IOException {
+  public void write() throws IOException {
     Path dir = dir();
     if (exist()) {
       FileSystemUtils.deleteRecursively(dir);

@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.config.TopicSettings;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds what kustomize and Terraform would accept, although the folder would not work. */
-final class DeploymentCheck {
+public final class DeploymentCheck {
 
   private static final String OVERLAY = "kustomization.yaml";
   private static final String NOT_EMPTY = " *=(?! *\\[\\s*])";
@@ -36,7 +36,7 @@ final class DeploymentCheck {
     this.overlay = withoutHashComments(folder.resolve(OVERLAY));
   }
 
-  static List<Finding> check(Path folder, Consumer<Finding> warnings) {
+  public static List<Finding> check(Path folder, Consumer<Finding> warnings) {
     DeploymentCheck check = new DeploymentCheck(folder);
     Matcher prefix = PREFIX.matcher(check.overlay);
     if (check.overlay.contains("k8s/processes/") && prefix.find()) {
@@ -47,7 +47,7 @@ final class DeploymentCheck {
   }
 
   /** Returns the account of each process that a folder runs. */
-  static Map<String, String> accounts(Path folder) {
+  public static Map<String, String> accounts(Path folder) {
     DeploymentCheck check = new DeploymentCheck(folder);
     Matcher prefix = PREFIX.matcher(check.overlay);
     Map<String, String> accounts = new HashMap<>();

@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,12 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Adds new topics and consumers to the overlay and Terraform configuration of each environment. */
-record Deployment(Templates templates) {
+public record Deployment(Templates templates) {
 
   private static final String MODULE = "(?ms)^module \"twinbox\".*?";
 
   /** Writes what all folders share. */
-  void create(String googleProject, String region) throws IOException {
+  public void create(String googleProject, String region) throws IOException {
     SharedFiles shared = new SharedFiles(templates.project());
     shared.write();
     templates.out().println("Created " + shared.dir().normalize());
@@ -31,12 +31,12 @@ record Deployment(Templates templates) {
   }
 
   /** The first topic migrates the database. */
-  void addFirstTopic() throws IOException {
+  public void addFirstTopic() throws IOException {
     addTopic();
     addProcess("migrate");
   }
 
-  void addCluster() throws IOException {
+  public void addCluster() throws IOException {
     templates.write("cluster.tf", file("cluster.tf"));
     addInstance();
     replace("instance.tf", "\"default\"", "module.twinbox_cluster.network");
@@ -48,7 +48,7 @@ record Deployment(Templates templates) {
   }
 
   /** The consumer migrates an instance of its own. Another project publishes the topic. */
-  void isolateConsumer() throws IOException {
+  public void isolateConsumer() throws IOException {
     addInstance();
     replace("instance.tf", "\"twinbox\"", "\"%NAME%\"");
     replace("environment.properties", ":twinbox", ":%NAME%");
@@ -72,7 +72,7 @@ record Deployment(Templates templates) {
     }
   }
 
-  void addTopic() throws IOException {
+  public void addTopic() throws IOException {
     templates.write("topic.kustomization.yaml", topicOverlay());
     addFolder("%TOPIC%");
     insertEverywhere(
@@ -81,7 +81,7 @@ record Deployment(Templates templates) {
         "    %TOPIC% = {\n      datasets = []\n    }\n");
   }
 
-  void addQuery() throws IOException {
+  public void addQuery() throws IOException {
     addProcess("produce");
     insert(topicOverlay(), "(?m)^ {6}- topic.properties\\R", "      - query.sql\n");
     for (Path dir : environments()) {
@@ -93,7 +93,7 @@ record Deployment(Templates templates) {
     }
   }
 
-  void addConsumer() throws IOException {
+  public void addConsumer() throws IOException {
     Path dir = templates.consumerDir();
     templates.write("consumer.kustomization.yaml", dir.resolve("kustomization.yaml"));
     templates.write("business-grants.sql", dir.resolve("business-grants.sql"));

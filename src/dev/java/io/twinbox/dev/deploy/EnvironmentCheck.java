@@ -1,6 +1,6 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
-import static io.twinbox.dev.Environment.withoutComments;
+import static io.twinbox.dev.deploy.Environment.withoutComments;
 
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.config.Edition;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Finds where one environment of a project would use what belongs to another. */
-final class EnvironmentCheck {
+public final class EnvironmentCheck {
 
   private static final String SHARING_REMEDY = "Give each environment its own (docs/staging.md).";
 
@@ -39,7 +39,7 @@ final class EnvironmentCheck {
 
   private EnvironmentCheck() {}
 
-  static void check(List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
+  public static void check(List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {
     EnvironmentCheck check = new EnvironmentCheck();
     Path here = Folders.absolute(Path.of(""));
     for (Path project :

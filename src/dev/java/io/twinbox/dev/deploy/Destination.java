@@ -1,4 +1,4 @@
-package io.twinbox.dev;
+package io.twinbox.dev.deploy;
 
 import io.twinbox.config.Edition;
 import io.twinbox.config.QueryText;
@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
  *
  * @param value as topic.properties has it
  */
-record Destination(Path folder, String setting, String value) {
+public record Destination(Path folder, String setting, String value) {
 
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)");
 
-  static List<Destination> in(Path folder) {
+  public static List<Destination> in(Path folder) {
     Properties file = new Properties();
     try {
       file.load(new StringReader(TopicFile.read(folder.resolve("topic.properties"))));
@@ -62,7 +62,7 @@ record Destination(Path folder, String setting, String value) {
   }
 
   /** MAIL_URL for provider.url=${MAIL_URL}, and otherwise PROVIDER_URL. */
-  String variable() {
+  public String variable() {
     Matcher reference = REFERENCE.matcher(value);
     return SettingNames.variable(reference.find() ? reference.group(1) : setting);
   }
