@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,8 +18,6 @@ import picocli.CommandLine.Spec;
       "If it is interrupted, run it again: it continues where it left off."
     })
 final class BackfillCommand implements Runnable {
-
-  static final Pattern STEP = Pattern.compile("[1-9]\\d*[smhd]");
 
   @Spec private CommandSpec spec;
 
@@ -53,7 +50,7 @@ final class BackfillCommand implements Runnable {
   @Override
   public void run() {
     Input.requireSpan(spec, from, until);
-    if (step != null && !STEP.matcher(step).matches()) {
+    if (step != null && !Input.STEP.matcher(step).matches()) {
       throw new ParameterException(
           spec.commandLine(), "--step must be a number with a unit (s, m, h, d), such as 1d");
     }

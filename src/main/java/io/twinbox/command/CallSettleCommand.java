@@ -22,6 +22,7 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -87,14 +88,7 @@ final class CallSettleCommand implements Callable<Integer> {
           "Only these: event ids, message keys, ids of stored messages or groups of failures, separated by commas")
   private String ids;
 
-  @Option(
-      names = "--reason",
-      paramLabel = "VALUE",
-      description = "With --yes: why, for example an incident number; kept in the audit trail")
-  private String reason;
-
-  @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
-  private boolean commit;
+  @Mixin private CommitOptions commit;
 
   CallSettleCommand(Environment environment) {
     this.environment = environment;
@@ -111,9 +105,7 @@ final class CallSettleCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--foreign is empty. For keys without a suffix, write none");
     }
-    if (commit && reason == null) {
-      throw new ParameterException(spec.commandLine(), "--yes needs --reason");
-    }
+    String reason = commit.requireReason();
     Databases databases = new Databases(environment);
     if (consumer.isEmpty()
         || new Target("call-settle", Target.Side.inbox, consumer)
@@ -129,8 +121,8 @@ final class CallSettleCommand implements Callable<Integer> {
             .addValue("suffixes", suffixes)
             .addValue("foreign", foreign)
             .addValue("since", completeSince, Types.OTHER)
-            .addValue("commits", commit)
-            .addValue("reason", RestoreAdvice.orDefault(reason));
+            .addValue("commits", commit.isConfirmed())
+            .addValue("reason", reason);
     try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
         Connection inbox = databases.connectToInbox()) {
       NamedParameterJdbcTemplate jdbc = InboxCopy.inTransaction(inbox);
@@ -146,7 +138,7 @@ final class CallSettleCommand implements Callable<Integer> {
       List<Map<String, Object>> rows = jdbc.queryForList(statement("rows"), parameters);
       jdbc.update(statement("plan"), parameters);
       List<Map<String, Object>> outcomes = jdbc.queryForList(statement("settle"), parameters);
-      if (commit) {
+      if (commit.isConfirmed()) {
         inbox.commit();
       }
       print("Rows of the file:", rows, "The file has no rows.");
@@ -154,7 +146,7 @@ final class CallSettleCommand implements Callable<Integer> {
           "Calls in doubt:",
           outcomes,
           ids == null ? "No call is in doubt." : "None of these calls is in doubt.");
-      if (!commit && !outcomes.isEmpty()) {
+      if (!commit.isConfirmed() && !outcomes.isEmpty()) {
         printNextStep(consumer, outcomes);
       }
       return outcomes.stream().anyMatch(row -> (Boolean) row.get("needs_more")) ? 1 : 0;
@@ -185,7 +177,7 @@ final class CallSettleCommand implements Callable<Integer> {
     out.println(counts.isEmpty() ? ifEmpty : heading);
     for (Map<String, Object> row : counts) {
       String count = "%,12d  ".formatted(((Number) row.get("count")).longValue());
-      Table.wrap(out, count, (String) row.get("text"), count.length());
+      Lines.wrap(out, count, (String) row.get("text"), count.length());
     }
   }
 
@@ -196,8 +188,8 @@ final class CallSettleCommand implements Callable<Integer> {
       return;
     }
     List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
-    if (reason == null) {
-      words.add("--reason=" + RestoreAdvice.orDefault(null));
+    if (!commit.hasReason()) {
+      words.add("--reason=" + commit.requireReason());
     }
     err.printf(
         "This was a dry run. Twinbox cannot tell if the file lacks its newest calls, or a whole list such as refunds.%nIf the numbers are what you expect, run:%n  %s %s --yes%n",

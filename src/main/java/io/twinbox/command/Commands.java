@@ -118,7 +118,7 @@ public final class Commands {
     line.addSubcommand(new ReconcileCommand(environment, local));
     line.addSubcommand(new RestoreCommand(environment));
     line.addSubcommand(new CallSettleCommand(environment));
-    line.addSubcommand(new InboxRestoreCommand(environment));
+    line.addSubcommand(new InboxRestoreCommand(environment, Table::print));
     line.addSubcommand(new HistoryCommand(environment, run));
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
       if (NEWER_THAN_OPERATIONS.contains(file.name())) {

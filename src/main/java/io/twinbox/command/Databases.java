@@ -3,6 +3,7 @@ package io.twinbox.command;
 import com.zaxxer.hikari.util.UtilityElf;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.OwnSessions;
+import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
 import io.twinbox.errors.UnreachableException;
@@ -77,7 +78,8 @@ final class Databases {
 
   private static boolean hasEvents(DataSource outbox, String topic) {
     return new NamedParameterJdbcTemplate(outbox)
-        .queryForObject(LostEvents.statement("has-topic"), Map.of("topic", topic), Boolean.class);
+        .queryForObject(
+            SqlResources.read("sql/restore/has-topic.sql"), Map.of("topic", topic), Boolean.class);
   }
 
   /** Returns the consumer's database, which may be the primary one. */

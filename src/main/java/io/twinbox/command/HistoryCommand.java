@@ -85,7 +85,7 @@ final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws SQLException, InterruptedException {
-    if (step != null && (from == null || !BackfillCommand.STEP.matcher(step).matches())) {
+    if (step != null && (from == null || !Input.STEP.matcher(step).matches())) {
       throw new ParameterException(
           spec.commandLine(), "--step needs --from, and a number with a unit, such as 30d");
     }

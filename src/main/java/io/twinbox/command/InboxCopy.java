@@ -12,6 +12,7 @@ import java.util.Map;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -29,26 +30,18 @@ final class InboxCopy {
           "For a subscription with a filter: only events with these attributes, such as {\"type\": \"issued\"}")
   private String attributes = "{}";
 
-  @Option(
-      names = "--reason",
-      required = true,
-      paramLabel = "VALUE",
-      description = "Why, for example an incident number; kept in the audit trail")
-  private String reason;
-
-  @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
-  private boolean commit;
+  @Mixin private CommitOptions commit;
 
   private boolean isPaused;
 
   boolean commits() {
-    return commit;
+    return commit.isConfirmed();
   }
 
   MapSqlParameterSource parameters(Environment environment) {
     return SqlOperations.settings(environment)
         .addValue("attributes", attributes)
-        .addValue("reason", reason);
+        .addValue("reason", commit.requireReason());
   }
 
   /**
@@ -141,7 +134,7 @@ final class InboxCopy {
   }
 
   void end(Connection inbox) throws SQLException {
-    if (commit) {
+    if (commits()) {
       inbox.commit();
     } else {
       inbox.rollback();

@@ -5,12 +5,15 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Spec;
 final class InboxRestoreCommand implements Callable<Integer> {
 
   private final Environment environment;
+  private final BiConsumer<PrintWriter, List<Map<String, Object>>> printTable;
 
   @Spec private CommandSpec spec;
 
@@ -67,8 +71,10 @@ final class InboxRestoreCommand implements Callable<Integer> {
       description = "Continue even if no event is missing and the database seems to be the old one")
   private boolean restored;
 
-  InboxRestoreCommand(Environment environment) {
+  InboxRestoreCommand(
+      Environment environment, BiConsumer<PrintWriter, List<Map<String, Object>>> printTable) {
     this.environment = environment;
+    this.printTable = printTable;
   }
 
   @Override
@@ -112,7 +118,7 @@ final class InboxRestoreCommand implements Callable<Integer> {
         requireRestored(inbox.jdbc(), parameters, lost);
       }
       lost.putInDoubt();
-      Table.print(spec.commandLine().getOut(), lost.summary());
+      printTable.accept(spec.commandLine().getOut(), lost.summary());
       inbox.endHold(consumer, parameters.getValue("reason"));
       if (other != null && withOutbox) {
         other.endHold(consumer, parameters.getValue("reason"));

@@ -12,6 +12,7 @@ import java.time.temporal.TemporalQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,6 +22,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses options, and explains invalid ones in one line. */
 final class Input {
+
+  /** How much of a range one query reads, such as 30d. */
+  static final Pattern STEP = Pattern.compile("[1-9]\\d*[smhd]");
 
   /** PostgreSQL's formats, so that a time can be copied from one command's output into another. */
   private static final DateTimeFormatter TIME =
@@ -94,6 +98,6 @@ final class Input {
       }
     }
     command.getErr().printf("%s. %s%n", problem, remedy);
-    return Commands.WRONG_USAGE;
+    return CommandLine.ExitCode.USAGE;
   }
 }

@@ -46,7 +46,7 @@ final class LocalRunSettings {
             .map(Path.class::cast)
             .toList();
     // The folder of rehearse is an edited copy, which may be anywhere.
-    boolean isOfCopy = command.commandSpec().userObject() instanceof RehearseCommand;
+    boolean isOfCopy = command.commandSpec().name().equals("rehearse");
     try {
       settings.putAll(local.defaults());
       settings.put(

@@ -264,7 +264,7 @@ final class OperationCommand implements Callable<Integer> {
         Table.print(spec.commandLine().getOut(), result.rows(), result.total() != null);
     result.notes().forEach(err::println);
     if (!omitted.isEmpty()) {
-      Table.wrap(
+      Lines.wrap(
           err,
           "",
           "No room for %s. --json shows all columns.".formatted(String.join(", ", omitted)),

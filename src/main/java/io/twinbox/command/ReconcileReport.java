@@ -35,7 +35,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
             .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)
             .toList());
     Stream.ofNullable(folder.error).forEach(out::println);
-    folder.notes.forEach(note -> Table.wrap(out, "", note, 0));
+    folder.notes.forEach(note -> Lines.wrap(out, "", note, 0));
     folder.balances.forEach(this::printBalance);
   }
 
@@ -48,7 +48,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
           String.join(", ", state.names()) + (more > 0 ? " and %,d more".formatted(more) : "");
       Stream.of(state.nextStep(), names)
           .filter(StringUtils::hasText)
-          .forEach(text -> Table.wrap(out, indent, text, indent.length()));
+          .forEach(text -> Lines.wrap(out, indent, text, indent.length()));
       if (state.repair() != null) {
         // In one line, to be copied.
         out.println(indent + state.repair());
@@ -72,7 +72,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
         balance.since(),
         balance.until());
     if (balance.reason() != null) {
-      Table.wrap(out, "", balance.reason(), 0);
+      Lines.wrap(out, "", balance.reason(), 0);
     }
     printAmounts(amounts.totals());
     if (amounts.differing() > 0 && isLog) {

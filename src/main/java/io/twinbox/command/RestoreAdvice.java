@@ -3,8 +3,6 @@ package io.twinbox.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +21,6 @@ final class RestoreAdvice {
   RestoreAdvice(String reason) {
     this.reason = "--reason=" + Shell.quote(reason);
     commit = this.reason + " --yes";
-  }
-
-  /** People run commands as they are printed, so a placeholder would end up in the audit trail. */
-  static String orDefault(String reason) {
-    return reason == null
-        ? "restore-" + LocalDate.ofInstant(Instant.now(), ZoneOffset.UTC)
-        : reason;
   }
 
   void repeatWhatWasLost(Instant backup) {

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -50,14 +51,7 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Only end the hold, as after a planned move or an upgrade of PostgreSQL")
   private boolean nothingLost;
 
-  @Option(
-      names = "--reason",
-      paramLabel = "VALUE",
-      description = "With --yes: why, for example an incident number; kept in the audit trail")
-  private String reason;
-
-  @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
-  private boolean commit;
+  @Mixin private CommitOptions commit;
 
   RestoreCommand(Environment environment) {
     this.environment = environment;
@@ -67,7 +61,7 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws SQLException, IOException, InterruptedException {
     Databases databases = new Databases(environment).distinct();
     requireValidOptions(databases);
-    RestoreAdvice advice = new RestoreAdvice(reason);
+    RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
       // The outbox commits first, so that its events are in doubt before a consumer goes on.
@@ -97,9 +91,6 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private void requireValidOptions(Databases databases) {
-    if (commit && reason == null) {
-      throw new ParameterException(spec.commandLine(), "--yes needs --reason");
-    }
     if (backup != null && (nothingLost || !backup.isBefore(Instant.now()))) {
       throw new ParameterException(
           spec.commandLine(), "--backup must be in the past, and does not go with --nothing-lost");
@@ -108,7 +99,6 @@ final class RestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "Two databases are set, so --backup needs --database");
     }
-    reason = RestoreAdvice.orDefault(reason);
   }
 
   private void requireNoLoss(RestoredDatabase database) throws SQLException {
@@ -131,10 +121,10 @@ final class RestoreCommand implements Callable<Integer> {
       throw new IllegalStateException(
           "It does not know the time of its backup. Add --backup, and if in doubt choose an earlier time.");
     }
-    if (commit && hold == null) {
+    if (commit.isConfirmed() && hold == null) {
       database.beginHold();
     }
-    if (commit) {
+    if (commit.isConfirmed()) {
       database.awaitProcesses(null);
     }
     database.begin(given, null);
@@ -146,7 +136,7 @@ final class RestoreCommand implements Callable<Integer> {
       String problem =
           "produce has yet to read the lost rows of %s again. Wait for its next run, or start one. If it no longer exists, pause it with pause --part=produce."
               .formatted(String.join(", ", unread));
-      if (commit) {
+      if (commit.isConfirmed()) {
         throw new IllegalStateException(problem + " The database stays held.");
       }
       say(problem);
@@ -167,7 +157,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
       }
     }
-    if (commit) {
+    if (commit.isConfirmed()) {
       both.forEach(database -> advice.settleCalls(database, true));
       advice.check(Collections.min(held.stream().map(RestoredDatabase::firstEvent).toList()));
     } else {
@@ -184,7 +174,9 @@ final class RestoreCommand implements Callable<Integer> {
       throws SQLException, IOException {
     MapSqlParameterSource parameters =
         consumer
-            .addTo(new MapSqlParameterSource(Map.of("attributes", "{}", "reason", reason)))
+            .addTo(
+                new MapSqlParameterSource(
+                    Map.of("attributes", "{}", "reason", commit.requireReason())))
             .addValue("backup", database.backup(), Types.OTHER)
             .addValue("stopped", null, Types.OTHER);
     PrintWriter out = spec.commandLine().getOut();
@@ -197,15 +189,15 @@ final class RestoreCommand implements Callable<Integer> {
       summary.forEach(
           row -> out.printf("%,12d  %s%n", (Long) row.get("messages"), row.get("outcome")));
       if (problem == null && summary.isEmpty()) {
-        Table.wrap(
+        Lines.wrap(
             out,
             "  ",
             "Nothing to store for now. It may still have lost events. A service has to emit its own again; those of another consumer's handler come back by themselves.",
             2);
       } else if (problem != null) {
-        Table.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
+        Lines.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
       }
-      if (problem != null && commit) {
+      if (problem != null && commit.isConfirmed()) {
         database.pause(
             consumer.name(),
             "restore has not stored its lost events, because %s. Its commands: %s"
@@ -215,8 +207,8 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private void end(List<RestoredDatabase> held, RestoreAdvice advice) throws SQLException {
-    if (!held.isEmpty() && commit) {
-      held.forEach(database -> database.endHold(null, reason));
+    if (!held.isEmpty() && commit.isConfirmed()) {
+      held.forEach(database -> database.endHold(null, commit.requireReason()));
       for (RestoredDatabase database : held) {
         database.commit();
       }

@@ -86,7 +86,7 @@ class StuckEventsTest extends CommandTestBase {
 
     assertThat(run("inbox-dead")).isZero();
 
-    assertThat(out.toString().lines()).allMatch(line -> line.length() <= Table.WIDTH);
+    assertThat(out.toString().lines()).allMatch(line -> line.length() <= Lines.WIDTH);
     assertThat(out.toString().replaceAll("\\s+", " "))
         .contains("which is the end of a long error", "last_error of these 2: handle")
         .doesNotContain("\u001b");
@@ -238,7 +238,7 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(out.toString())
         .contains("108  held back by a dead letter", "and 98 more", "and 193 more")
         .doesNotContain("on their way");
-    assertThat(out.toString().lines()).allMatch(line -> line.length() <= Table.WIDTH);
+    assertThat(out.toString().lines()).allMatch(line -> line.length() <= Lines.WIDTH);
   }
 
   @Test
