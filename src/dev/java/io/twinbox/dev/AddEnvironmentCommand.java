@@ -1,7 +1,7 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.Shell;
 import io.twinbox.command.check.Kustomization;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.config.Edition;
 import io.twinbox.config.SettingNames;
 import io.twinbox.database.SqlResources;

@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.Shell;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.dev.deploy.Deployment;
 import io.twinbox.dev.deploy.Templates;
 import io.twinbox.files.Folders;

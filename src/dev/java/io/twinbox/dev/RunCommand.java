@@ -1,6 +1,6 @@
 package io.twinbox.dev;
 
-import io.twinbox.command.DevServer;
+import io.twinbox.command.cli.DevServer;
 import io.twinbox.files.Folders;
 import io.twinbox.local.Backends;
 import io.twinbox.local.ProjectRun;

@@ -2,8 +2,8 @@ package io.twinbox.dev;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
-import io.twinbox.command.LocalBackends;
-import io.twinbox.command.Shell;
+import io.twinbox.command.cli.LocalBackends;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.dev.deploy.DeploymentCheck;
 import io.twinbox.dev.deploy.EnvironmentCheck;

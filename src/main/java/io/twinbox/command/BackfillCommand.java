@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.command.cli.Input;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,14 @@ package io.twinbox.command;
 
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.command.check.RemovedFolders;
 import io.twinbox.command.check.UndocumentedFunctions;
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.DevServer;
+import io.twinbox.command.cli.FolderArguments;
+import io.twinbox.command.cli.FolderFailure;
+import io.twinbox.command.cli.LocalBackends;
+import io.twinbox.command.cli.Remarks;
 import io.twinbox.command.reconcile.TotalsCheck;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.test.GivenRows;

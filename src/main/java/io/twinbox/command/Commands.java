@@ -1,5 +1,13 @@
 package io.twinbox.command;
 
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Input;
+import io.twinbox.command.cli.LocalBackends;
+import io.twinbox.command.cli.LocalRunSettings;
+import io.twinbox.command.recover.CallSettleCommand;
+import io.twinbox.command.recover.HistoryCommand;
+import io.twinbox.command.recover.InboxRestoreCommand;
+import io.twinbox.command.recover.RestoreCommand;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.FirstVersion;

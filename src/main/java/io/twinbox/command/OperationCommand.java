@@ -1,6 +1,10 @@
 package io.twinbox.command;
 
-import io.twinbox.command.Target.Side;
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Lines;
+import io.twinbox.command.cli.Shell;
+import io.twinbox.command.cli.Target;
+import io.twinbox.command.cli.Target.Side;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.twinbox.command.Reconciliation.State;
+import io.twinbox.command.cli.Lines;
 import io.twinbox.command.reconcile.Amount;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Comparison;

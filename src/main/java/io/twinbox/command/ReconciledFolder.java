@@ -1,6 +1,8 @@
 package io.twinbox.command;
 
 import io.twinbox.command.Reconciliation.State;
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Settlement;
 import io.twinbox.command.reconcile.TotalsFiles;

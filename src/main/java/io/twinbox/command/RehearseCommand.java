@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.command.cli.Databases;
 import io.twinbox.command.test.Rehearsal;
 import io.twinbox.config.TopicSettings;
 import java.nio.file.Path;

@@ -1,5 +1,11 @@
 package io.twinbox.command;
 
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.DevServer;
+import io.twinbox.command.cli.FolderArguments;
+import io.twinbox.command.cli.FolderFailure;
+import io.twinbox.command.cli.LocalBackends;
+import io.twinbox.command.cli.Remarks;
 import io.twinbox.command.test.GivenRows;
 import io.twinbox.command.test.JUnitReport;
 import io.twinbox.command.test.RealEvent;

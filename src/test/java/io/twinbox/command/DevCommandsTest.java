@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.twinbox.TwinboxApplication;
+import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.command.test.TestDatabase;
 import io.twinbox.deploy.Plan;
 import io.twinbox.deploy.Rendered;

@@ -3,6 +3,7 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
+import io.twinbox.command.recover.InboxCopy;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.cli.Databases;
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.sql.Connection;

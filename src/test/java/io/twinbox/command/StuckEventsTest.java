@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.command.cli.Lines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

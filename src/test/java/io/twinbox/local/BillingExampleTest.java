@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
-import io.twinbox.command.LocalBackends;
+import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.dev.TwinboxDev;
 import java.io.IOException;
 import java.io.PrintWriter;

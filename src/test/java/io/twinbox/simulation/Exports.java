@@ -2,7 +2,7 @@ package io.twinbox.simulation;
 
 import static io.twinbox.simulation.Operator.COMMIT;
 
-import io.twinbox.command.Shell;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.simulation.Terminal.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.twinbox.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.twinbox.command.Shell;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.simulation.Model.Order;
 import io.twinbox.simulation.Terminal.Result;
 import java.nio.file.Path;

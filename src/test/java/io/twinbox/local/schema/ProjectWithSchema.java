@@ -3,7 +3,7 @@ package io.twinbox.local.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.Commands;
-import io.twinbox.command.LocalBackends;
+import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.dev.TwinboxDev;
 import java.io.IOException;
 import java.io.PrintWriter;

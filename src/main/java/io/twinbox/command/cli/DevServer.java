@@ -1,0 +1,26 @@
+package io.twinbox.command.cli;
+
+import io.twinbox.command.test.TestDatabase;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The option that replaces the PostgreSQL in twinbox-dev.jar. */
+public final class DevServer {
+
+  @Option(
+      names = "--dev-server",
+      paramLabel = "URL",
+      defaultValue = "${env:TWINBOX_DEV_SERVER}",
+      description =
+          "twinbox-dev.jar: create the throwaway database on this server, such as postgresql://postgres@localhost (default: TWINBOX_DEV_SERVER)")
+  private String url;
+
+  /** Returns null for the jar's own PostgreSQL. */
+  public String url() {
+    return url == null || url.isBlank() ? null : url;
+  }
+
+  public TestDatabase database(LocalBackends local, Path folder, Remarks remarks) {
+    return local.database(folder, url(), remarks::warn, remarks::note);
+  }
+}

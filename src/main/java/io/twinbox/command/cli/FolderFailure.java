@@ -1,0 +1,29 @@
+package io.twinbox.command.cli;
+
+import com.google.common.base.Throwables;
+import io.twinbox.errors.Causes;
+import io.twinbox.errors.DatabaseFailure;
+import io.twinbox.errors.StartupException;
+import io.twinbox.errors.UnreachableException;
+import java.nio.file.Path;
+import org.springframework.core.env.Environment;
+
+/** Keeps what goes wrong in one folder from ending check or test for the others. */
+public final class FolderFailure {
+
+  private FolderFailure() {}
+
+  /** Returns the failure as a mistake, or throws it if no folder is to blame. */
+  public static String describe(Path folder, Throwable failure, Environment environment) {
+    if (failure instanceof StartupException
+        || failure instanceof IllegalArgumentException && failure.getMessage() != null) {
+      return failure.getMessage();
+    }
+    if (DatabaseFailure.of(failure, environment).advice() != null
+        || failure instanceof UnreachableException) {
+      Throwables.throwIfUnchecked(failure);
+      throw new IllegalStateException(failure);
+    }
+    return folder + ": " + Causes.describe(failure);
+  }
+}

@@ -1,0 +1,103 @@
+package io.twinbox.command.cli;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.util.List;
+import java.util.Map;
+import java.util.Stack;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Parses options, and explains invalid ones in one line. */
+public final class Input {
+
+  /** How much of a range one query reads, such as 30d. */
+  public static final Pattern STEP = Pattern.compile("[1-9]\\d*[smhd]");
+
+  /** PostgreSQL's formats, so that a time can be copied from one command's output into another. */
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE)
+          .appendPattern("['T'][ ]")
+          .appendOptional(DateTimeFormatter.ISO_LOCAL_TIME)
+          .appendPattern("[ ][XXX][X]")
+          .toFormatter();
+
+  /** Synonyms, so that every command accepts either name. */
+  private static final Map<String, String> SAME_OPTION =
+      Map.of("--id", "--ids", "--ids", "--id", "--since", "--from", "--from", "--since");
+
+  private Input() {}
+
+  /** Replaces an option that the command does not have with its synonym. */
+  public static boolean useKnownOptions(
+      Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+    arguments.replaceAll(
+        argument -> {
+          String name = argument.split("=", 2)[0];
+          String other = SAME_OPTION.get(name);
+          return other == null
+                  || command.findOption(name) != null
+                  || command.findOption(other) == null
+              ? argument
+              : other + argument.substring(name.length());
+        });
+    return false;
+  }
+
+  /** Reads a time, or a date, in UTC unless it says otherwise. */
+  public static Instant time(String text) {
+    try {
+      TemporalAccessor time = TIME.parse(text.strip());
+      LocalTime clock = time.query(TemporalQueries.localTime());
+      ZoneOffset offset = time.query(TemporalQueries.offset());
+      return LocalDate.from(time)
+          .atTime(clock == null ? LocalTime.MIDNIGHT : clock)
+          .toInstant(offset == null ? ZoneOffset.UTC : offset);
+    } catch (DateTimeException e) {
+      throw new TypeConversionException(
+          "'%s' is not a time such as 2026-01-01T00:00:00Z".formatted(text));
+    }
+  }
+
+  public static void requireSpan(CommandSpec command, Instant from, Instant until) {
+    if (!until.isAfter(from)) {
+      throw new ParameterException(command.commandLine(), "--until must be later than --from");
+    }
+  }
+
+  /** Prints the mistake and the remedy, and returns the exit code. */
+  public static int explain(ParameterException mistake, String... arguments) {
+    CommandLine command = mistake.getCommandLine();
+    String problem = mistake.getMessage();
+    String remedy = "See %s --help.".formatted(command.getCommandSpec().qualifiedName());
+    if (mistake instanceof UnmatchedArgumentException unmatched) {
+      String first = unmatched.getUnmatched().get(0);
+      List<String> suggestions = unmatched.getSuggestions();
+      if (command.getParent() == null && !first.startsWith("-")) {
+        problem = "Unknown command " + first;
+      } else if (!unmatched.isUnknownOption()) {
+        problem = "Unexpected argument '%s'".formatted(first);
+        remedy = "Put a value that contains spaces in quotes.";
+      }
+      if (!suggestions.isEmpty()) {
+        remedy = "Did you mean %s?".formatted(String.join(" or ", suggestions));
+      }
+    }
+    command.getErr().printf("%s. %s%n", problem, remedy);
+    return CommandLine.ExitCode.USAGE;
+  }
+}

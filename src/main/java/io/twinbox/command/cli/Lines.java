@@ -1,0 +1,35 @@
+package io.twinbox.command.cli;
+
+import com.google.common.primitives.Ints;
+import java.io.PrintWriter;
+import java.util.Objects;
+
+/** Fits text into a terminal. */
+public final class Lines {
+
+  public static final int WIDTH =
+      Math.max(60, Objects.requireNonNullElse(Ints.tryParse("" + System.getenv("COLUMNS")), 120));
+
+  private Lines() {}
+
+  /** Prints a text after a label, and breaks it at spaces. */
+  public static void wrap(PrintWriter out, String label, String text, int indent) {
+    StringBuilder line = new StringBuilder(label);
+    String space = "";
+    for (String word : oneLine(text).split(" ", -1)) {
+      if (!space.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+        out.println(line);
+        line = new StringBuilder(" ".repeat(indent));
+        space = "";
+      }
+      line.append(space).append(word);
+      space = " ";
+    }
+    out.println(line);
+  }
+
+  /** Other people's text must not control the terminal. */
+  public static String oneLine(Object value) {
+    return Objects.toString(value, "").replaceAll("[\\s\\p{Cc}]+", " ");
+  }
+}

@@ -1,0 +1,96 @@
+package io.twinbox.command.cli;
+
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.UnreachableException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import picocli.CommandLine.ParseResult;
+
+/** Leads a command of twinbox-dev.jar to the run of its project, unless a database is set. */
+public final class LocalRunSettings {
+
+  private static final String URL = "spring.datasource.url";
+  private static final String MISSING_REASON = "local-run.missing";
+
+  private final Map<String, Object> settings = new HashMap<>();
+  private final Environment environment;
+  private final LocalBackends local;
+
+  /**
+   * @param local null in twinbox.jar
+   */
+  public LocalRunSettings(Environment environment, LocalBackends local) {
+    this.environment = environment;
+    this.local = local;
+  }
+
+  /** The project is that of the command's folders, or else of TWINBOX_TOPIC_DIR or this folder. */
+  public void find(ParseResult command) {
+    if (local == null
+        || command == null
+        || environment.containsProperty(URL)
+        || !(environment instanceof ConfigurableEnvironment sources)) {
+      return;
+    }
+    List<Path> folders =
+        command.matchedPositionals().stream()
+            .flatMap(parameter -> parameter.typedValues().stream())
+            .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
+            .filter(Path.class::isInstance)
+            .map(Path.class::cast)
+            .toList();
+    // The folder of rehearse is an edited copy, which may be anywhere.
+    boolean isOfCopy = command.commandSpec().name().equals("rehearse");
+    try {
+      settings.putAll(local.defaults());
+      settings.put(
+          URL,
+          url(
+              folders.isEmpty() || isOfCopy
+                  ? List.of(TopicSettings.folder(environment))
+                  : folders));
+    } catch (IllegalArgumentException e) {
+      // Most commands need no database.
+      settings.put(MISSING_REASON, e.getMessage());
+    }
+    sources.getPropertySources().addLast(new MapPropertySource("run", settings));
+  }
+
+  private String url(List<Path> folders) {
+    List<String> urls = folders.stream().map(local::databaseOfRun).distinct().toList();
+    if (urls.size() > 1) {
+      throw new IllegalArgumentException("These folders belong to different runs. Pass one.");
+    }
+    return urls.get(0);
+  }
+
+  /** Throws if a command has looked for its run, and found none. */
+  static void require(Environment environment) {
+    if (environment.containsProperty(MISSING_REASON)) {
+      throw new UnreachableException(environment.getProperty(MISSING_REASON));
+    }
+  }
+
+  /** Returns the settings for the run's BigQuery, if the command uses a run that has one. */
+  public Map<String, Object> bigQuery() {
+    return settings.isEmpty()
+        ? Map.of()
+        : local.bigQueryOfRun(new Databases(environment).primary());
+  }
+
+  /** Adds the run's database and BigQuery to the arguments of an application. */
+  public String[] addTo(String[] arguments) {
+    return Stream.concat(
+            Stream.of(arguments),
+            Stream.of(bigQuery(), settings)
+                .flatMap(map -> map.entrySet().stream())
+                .map(setting -> "--" + setting))
+        .toArray(String[]::new);
+  }
+}

@@ -1,0 +1,102 @@
+package io.twinbox.command.cli;
+
+import io.twinbox.database.SqlResources;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/**
+ * Whom an operation is meant for. Every database has all tables, so in the wrong one an operation
+ * would succeed, and do nothing.
+ *
+ * @param side null if it concerns both
+ * @param name the consumer of the inbox or the topic of the outbox, or empty
+ */
+public record Target(String operation, Side side, String name) {
+
+  /** In lower case, as {@code --database} takes them. */
+  public enum Side {
+    outbox,
+    inbox;
+
+    public DataSource in(Databases databases) throws SQLException {
+      return this == inbox ? databases.inbox() : databases.primary();
+    }
+
+    public Side other() {
+      return this == inbox ? outbox : inbox;
+    }
+  }
+
+  private static final Set<String> OF_BOTH =
+      Set.of(
+          "audit",
+          "doubts",
+          "event",
+          "failure-group",
+          "failures",
+          "outcome",
+          "overview",
+          "pauses",
+          "payload",
+          "per-minute",
+          "search",
+          "status");
+
+  private static final Set<String> NAMES_OF_CONSUME =
+      Set.of("topic.name", "twinbox.consumer", "twinbox.consume.key");
+
+  /**
+   * @param chosen the value of {@code --database}, or null
+   */
+  public static Target of(
+      String operation, Map<String, String> arguments, Side chosen, Environment settings) {
+    String consumer = settings.getProperty("twinbox.consumer", "");
+    Target topic = new Target(operation, Side.outbox, settings.getProperty("topic.name", ""));
+    if (OF_BOTH.contains(operation)) {
+      return new Target(operation, null, "");
+    } else if (operation.equals("pause") || operation.equals("resume")) {
+      return Objects.requireNonNullElse(arguments.get("part"), "consume").equals("consume")
+          ? new Target(
+              operation, Side.inbox, Objects.requireNonNullElse(arguments.get("name"), consumer))
+          : topic;
+    } else if (operation.equals("erase")) {
+      return chosen == Side.outbox || consumer.isEmpty()
+          ? topic
+          : new Target(operation, Side.inbox, consumer);
+    } else if (operation.equals("accept-name")) {
+      boolean ofConsume = NAMES_OF_CONSUME.contains(Objects.toString(arguments.get("setting")));
+      return new Target(operation, ofConsume ? Side.inbox : Side.outbox, "");
+    } else if (operation.matches("(inbox|call|reconcile)-.*")) {
+      return new Target(operation, Side.inbox, consumer);
+    } else if (operation.matches("(outbox|produce)-.*|accept-changed|changed-rows")) {
+      return topic;
+    }
+    // A project's operation runs where the maintain of its folder runs it.
+    return new Target(operation, consumer.isEmpty() ? Side.outbox : Side.inbox, "");
+  }
+
+  /** Whether the name is certainly unknown in this database. */
+  public boolean hasNeverRunIn(DataSource database) {
+    try {
+      return !name.isEmpty()
+          && !JdbcClient.create(database)
+              .sql(SqlResources.read("sql/repair/has-run.sql"))
+              .params(Map.of("side", side.name(), "name", name, "operation", operation))
+              .query(Boolean.class)
+              .single();
+    } catch (BadSqlGrammarException e) {
+      // A user who may only look can still do so.
+      return false;
+    }
+  }
+
+  public String describe() {
+    return "%s '%s'".formatted(side == Side.inbox ? "consumer" : "topic", name);
+  }
+}

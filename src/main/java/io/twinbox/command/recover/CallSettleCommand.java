@@ -1,0 +1,211 @@
+package io.twinbox.command.recover;
+
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Heartbeat;
+import io.twinbox.command.cli.Lines;
+import io.twinbox.command.cli.Shell;
+import io.twinbox.command.cli.Target;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.database.SqlResources;
+import io.twinbox.operate.Argument;
+import io.twinbox.operate.SqlOperations;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Settles the calls that a restore has put in doubt, from the service's records. */
+@Command(
+    name = "call-settle",
+    description =
+        "Settles the consumer's calls that are in doubt after a restore, from a file of those that the"
+            + " service has carried out. Exits with 1 if some need more than that.")
+public final class CallSettleCommand implements Callable<Integer> {
+
+  private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
+  private static final int BATCH_SIZE = 200;
+
+  private final Environment environment;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--made",
+      required = true,
+      paramLabel = "FILE",
+      description =
+          "CSV with a row for each call that was carried out: its idempotency key, and the response that the handler expects. - reads standard input")
+  private String file;
+
+  @Option(
+      names = "--others",
+      paramLabel = "CHOICE",
+      description =
+          "For the calls that are not in the file. keep: leave them in doubt (default). make: make those for which the file is proof enough. make-all: make all of them. waive: apply their messages without a call")
+  private String others = "keep";
+
+  @Option(
+      names = "--suffix",
+      split = ",",
+      paramLabel = "SUFFIX",
+      description =
+          "A row whose key has this suffix shows a complete call. For a call with several requests, give that of the last one. none stands for no suffix, and a final * for any text")
+  private String[] suffixes = {};
+
+  @Option(
+      names = "--foreign",
+      split = ",",
+      paramLabel = "SUFFIX",
+      description =
+          "Ignore rows whose key has this suffix, because they belong to another consumer")
+  private String[] foreign = {};
+
+  @Option(
+      names = "--complete-since",
+      paramLabel = "TIME",
+      description =
+          "For a file that has no call from before the doubt: you confirm that it has every call since this time")
+  private Instant completeSince;
+
+  @Option(
+      names = "--ids",
+      paramLabel = "VALUE",
+      description =
+          "Only these: event ids, message keys, ids of stored messages or groups of failures, separated by commas")
+  private String ids;
+
+  @Mixin private CommitOptions commit;
+
+  public CallSettleCommand(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Integer call() throws SQLException, IOException {
+    String consumer = environment.getRequiredProperty("twinbox.consumer");
+    if (!CHOICES.contains(others)) {
+      throw new ParameterException(
+          spec.commandLine(), "--others must be one of " + String.join(", ", CHOICES));
+    }
+    if (List.of(foreign).contains("")) {
+      throw new ParameterException(
+          spec.commandLine(), "--foreign is empty. For keys without a suffix, write none");
+    }
+    String reason = commit.requireReason();
+    Databases databases = new Databases(environment);
+    if (consumer.isEmpty()
+        || new Target("call-settle", Target.Side.inbox, consumer)
+            .hasNeverRunIn(databases.inbox())) {
+      throw new IllegalArgumentException(
+          "No consumer '%s' has run in this database. Run this in the consumer's folder, or set TWINBOX_CONSUMER."
+              .formatted(consumer));
+    }
+    MapSqlParameterSource parameters =
+        SqlOperations.settings(environment)
+            .addValue("others", others)
+            .addValue("ids", Argument.clean("ids", ids), Types.VARCHAR)
+            .addValue("suffixes", suffixes)
+            .addValue("foreign", foreign)
+            .addValue("since", completeSince, Types.OTHER)
+            .addValue("commits", commit.isConfirmed())
+            .addValue("reason", reason);
+    try (Heartbeat ignored = new Heartbeat(spec.commandLine().getErr());
+        Connection inbox = databases.connectToInbox()) {
+      NamedParameterJdbcTemplate jdbc = InboxCopy.inTransaction(inbox);
+      InboxCopy.recordOperator(jdbc);
+      jdbc.getJdbcOperations().execute(statement("create-tables"));
+      load(jdbc.getJdbcOperations());
+      if (jdbc.update(statement("match"), parameters) == 0
+          && file.equals("-")
+          && completeSince != null) {
+        throw new IllegalArgumentException(
+            "Standard input has no rows. kubectl exec passes it on only with -i. If the export really is empty, use --made=/dev/null.");
+      }
+      List<Map<String, Object>> rows = jdbc.queryForList(statement("rows"), parameters);
+      jdbc.update(statement("plan"), parameters);
+      List<Map<String, Object>> outcomes = jdbc.queryForList(statement("settle"), parameters);
+      if (commit.isConfirmed()) {
+        inbox.commit();
+      }
+      print("Rows of the file:", rows, "The file has no rows.");
+      print(
+          "Calls in doubt:",
+          outcomes,
+          ids == null ? "No call is in doubt." : "None of these calls is in doubt.");
+      if (!commit.isConfirmed() && !outcomes.isEmpty()) {
+        printNextStep(consumer, outcomes);
+      }
+      return outcomes.stream().anyMatch(row -> (Boolean) row.get("needs_more")) ? 1 : 0;
+    }
+  }
+
+  private void load(JdbcOperations jdbc) {
+    String insert = "INSERT INTO export VALUES (?, ?, ?)";
+    List<Object[]> batch = new ArrayList<>();
+    try (InputStream bytes = file.equals("-") ? System.in : new FileInputStream(file)) {
+      ExportFile.read(
+          bytes,
+          call -> {
+            batch.add(new Object[] {call.line(), call.key(), call.response()});
+            if (batch.size() == BATCH_SIZE) {
+              jdbc.batchUpdate(insert, batch);
+              batch.clear();
+            }
+          });
+      jdbc.batchUpdate(insert, batch);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("Cannot read the export: " + e.getMessage());
+    }
+  }
+
+  private void print(String heading, List<Map<String, Object>> counts, String ifEmpty) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(counts.isEmpty() ? ifEmpty : heading);
+    for (Map<String, Object> row : counts) {
+      String count = "%,12d  ".formatted(((Number) row.get("count")).longValue());
+      Lines.wrap(out, count, (String) row.get("text"), count.length());
+    }
+  }
+
+  private void printNextStep(String consumer, List<Map<String, Object>> outcomes) {
+    PrintWriter err = spec.commandLine().getErr();
+    if (outcomes.stream().noneMatch(row -> (Boolean) row.get("is_change"))) {
+      err.println("This was a dry run. With --yes, it would change nothing either.");
+      return;
+    }
+    List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    if (!commit.hasReason()) {
+      words.add("--reason=" + commit.requireReason());
+    }
+    err.printf(
+        "This was a dry run. Twinbox cannot tell if the file lacks its newest calls, or a whole list such as refunds.%nIf the numbers are what you expect, run:%n  %s %s --yes%n",
+        RestoreAdvice.programFor(
+            consumer,
+            "".equals(System.getenv("TWINBOX_RECONCILE_INBOX_URL")),
+            TopicSettings.folder(environment)),
+        words.stream().map(Shell::quote).collect(Collectors.joining(" ")));
+  }
+
+  private static String statement(String name) {
+    return SqlResources.read("sql/settle/" + name + ".sql");
+  }
+}

@@ -1,0 +1,44 @@
+package io.twinbox.command.recover;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that turn a dry run into a repair. */
+final class CommitOptions {
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Option(
+      names = "--reason",
+      paramLabel = "VALUE",
+      description = "With --yes: why, for example an incident number; kept in the audit trail")
+  private String reason;
+
+  @Option(names = "--yes", description = "Commit. Without it, changes are rolled back")
+  private boolean isConfirmed;
+
+  boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  boolean hasReason() {
+    return reason != null;
+  }
+
+  /**
+   * Only a dry run has a default. It is no placeholder, because people run the next command as it
+   * is printed, and its reason ends up in the audit trail.
+   */
+  String requireReason() {
+    if (isConfirmed && reason == null) {
+      throw new ParameterException(spec.commandLine(), "--yes needs --reason");
+    }
+    return hasReason() ? reason : "restore-" + LocalDate.ofInstant(Instant.now(), ZoneOffset.UTC);
+  }
+}

@@ -1,0 +1,171 @@
+package io.twinbox.command.recover;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.CodingErrorAction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Splits CSV into cells. Unlike COPY and the CSV libraries, it keeps JSON that has no quotes around
+ * it whole. Its errors never quote the file, which holds responses.
+ */
+final class CsvReader {
+
+  /**
+   * A row, with the line on which it begins, and the columns that have spaces around unquoted text.
+   */
+  record Row(long line, List<String> cells, Set<Integer> padded) {}
+
+  private static final int END = -1;
+  private static final int BYTE_ORDER_MARK = 0xFEFF;
+
+  private final Reader text;
+  private String separators;
+  private long line = 1;
+  private long rowLine;
+  private int next;
+
+  CsvReader(InputStream file) throws IOException {
+    InputStream bytes = new BufferedInputStream(file);
+    bytes.mark(1);
+    boolean isUtf16 = bytes.read() >= 0xFE;
+    bytes.reset();
+    // The decoder reads ahead, so its own error would not tell the line.
+    text =
+        new BufferedReader(
+            new InputStreamReader(
+                bytes,
+                (isUtf16 ? UTF_16 : UTF_8)
+                    .newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .replaceWith("\0")));
+    next = text.read();
+    forgetSeparator();
+  }
+
+  /** The next comma, semicolon, tab or bar becomes the separator. */
+  void forgetSeparator() {
+    separators = ",;\t|";
+  }
+
+  /** Returns the next row that is not blank, or null at the end. */
+  Row read() throws IOException {
+    while (next != END) {
+      rowLine = line;
+      // Each of several joined files may begin with one.
+      if (next == BYTE_ORDER_MARK) {
+        take();
+      }
+      Row row = new Row(line, new ArrayList<>(), new HashSet<>());
+      row.cells.add(cell(row));
+      while (!isEndOfLine()) {
+        separators = String.valueOf(take());
+        row.cells.add(cell(row));
+      }
+      take();
+      if (!row.cells.stream().allMatch(String::isBlank)) {
+        return row;
+      }
+    }
+    return null;
+  }
+
+  private String cell(Row row) throws IOException {
+    StringBuilder cell = new StringBuilder(spaces());
+    if (next == '"') {
+      return quoted();
+    }
+    boolean isJson = next == '{' || next == '[';
+    if (isJson) {
+      appendJson(cell);
+    }
+    while (!isEndOfCell()) {
+      cell.append(take());
+    }
+    String stripped = cell.toString().strip();
+    if (!isJson && stripped.length() < cell.length()) {
+      row.padded.add(row.cells.size());
+    }
+    return stripped;
+  }
+
+  private String quoted() throws IOException {
+    StringBuilder cell = new StringBuilder();
+    take();
+    while (next != END) {
+      char character = take();
+      if (character == '"' && next != '"') {
+        spaces();
+        if (!isEndOfCell()) {
+          throw error(
+              rowLine, "has text after a closing quote. Inside quotes, write each quote twice");
+        }
+        return cell.toString();
+      }
+      cell.append(character == '"' ? take() : character);
+    }
+    throw error(rowLine, "has a quote that is never closed. The file may be cut off");
+  }
+
+  private void appendJson(StringBuilder cell) throws IOException {
+    int depth = 0;
+    boolean inString = false;
+    boolean escaped = false;
+    do {
+      if (isEndOfLine()) {
+        throw error(
+            rowLine,
+            "has JSON that does not end on that line. The file may be cut off. Otherwise put the response in quotes");
+      }
+      char character = take();
+      cell.append(character);
+      inString ^= character == '"' && !escaped;
+      escaped = character == '\\' && !escaped;
+      if (!inString && "{[]}".indexOf(character) >= 0) {
+        depth += character == '{' || character == '[' ? 1 : -1;
+      }
+    } while (depth > 0);
+  }
+
+  private String spaces() throws IOException {
+    StringBuilder spaces = new StringBuilder();
+    while (next == ' ') {
+      spaces.append(take());
+    }
+    return spaces.toString();
+  }
+
+  private boolean isEndOfLine() {
+    return next == END || next == '\n' || next == '\r';
+  }
+
+  private boolean isEndOfCell() {
+    return isEndOfLine() || separators.indexOf(next) >= 0;
+  }
+
+  private char take() throws IOException {
+    if (next == 0) {
+      throw error(line, "is not text in UTF-8. Save the file as \"CSV UTF-8\"");
+    }
+    char character = (char) next;
+    next = next == END ? END : text.read();
+    if (character == '\n' || (character == '\r' && next != '\n')) {
+      line++;
+    }
+    return character;
+  }
+
+  static IllegalArgumentException error(long line, String problem) {
+    return new IllegalArgumentException("Line %d of the export %s.".formatted(line, problem));
+  }
+}

@@ -1,0 +1,113 @@
+package io.twinbox.command.recover;
+
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Heartbeat;
+import io.twinbox.database.SqlResources;
+import io.twinbox.produce.Progress;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Types;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+
+/**
+ * Copies what a restored consumer has lost from the outbox to its stored messages. Through Pub/Sub,
+ * these events would arrive after later ones of their ordering keys, and at every other consumer.
+ */
+final class LostEvents {
+
+  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
+  static final Duration PUB_SUB_RETENTION = Duration.ofDays(7);
+
+  /**
+   * @param total the size of all batches
+   * @param hasOld whether any of them has an event that was published well before the backup
+   */
+  record Batch(String events, long size, long total, boolean hasOld) {}
+
+  private final RestoredDatabase inbox;
+  private final MapSqlParameterSource parameters;
+  private final Heartbeat report;
+
+  /**
+   * @param inbox in its transaction
+   * @param parameters name the consumer and its settings
+   */
+  LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, Heartbeat report) {
+    this.inbox = inbox;
+    this.parameters = parameters;
+    this.report = report;
+  }
+
+  /**
+   * @param from leaves out earlier events; may be null
+   * @param accepts looks at the first batch
+   * @return false if it was not accepted, and nothing is stored
+   */
+  boolean store(
+      RestoredDatabase outbox, Databases databases, Instant from, Predicate<Batch> accepts)
+      throws SQLException, IOException {
+    Instant since = from == null ? inbox.backup().minus(PUB_SUB_RETENTION) : from;
+    parameters.addValue("from", since, Types.OTHER);
+    if (outbox == inbox) {
+      return copy(outbox, accepts);
+    }
+    outbox.connection().setAutoCommit(false);
+    Savepoint withoutCopies = outbox.connection().setSavepoint();
+    databases.exposeInboxTo(outbox.connection(), since);
+    boolean stored = copy(outbox, accepts);
+    outbox.connection().rollback(withoutCopies);
+    return stored;
+  }
+
+  private boolean copy(RestoredDatabase outbox, Predicate<Batch> accepts) {
+    Progress progress = progress("lost events stored");
+    try (Stream<Batch> lost =
+        outbox
+            .jdbc()
+            .queryForStream(
+                statement("lost-events"), parameters, new DataClassRowMapper<>(Batch.class))) {
+      for (Iterator<Batch> batches = lost.iterator(); batches.hasNext(); ) {
+        Batch batch = batches.next();
+        if (progress.rows() == 0 && !accepts.test(batch)) {
+          return false;
+        }
+        inbox
+            .jdbc()
+            .queryForMap(
+                "SELECT inbox_restore(:consumer, :events, :reason)",
+                parameters.addValue("events", batch.events, Types.OTHER));
+        progress.add(batch.size, batch.total);
+      }
+    }
+    return true;
+  }
+
+  void putInDoubt() {
+    Progress progress = progress("stored messages checked");
+    RowCallbackHandler report =
+        batch -> progress.add(batch.getLong("size"), batch.getLong("total"));
+    inbox.jdbc().query(statement("doubt"), parameters, report);
+  }
+
+  List<Map<String, Object>> summary() {
+    return inbox.jdbc().queryForList(statement("summary"), parameters);
+  }
+
+  private Progress progress(String what) {
+    return new Progress(report, what + " for " + parameters.getValue("consumer"));
+  }
+
+  static String statement(String name) {
+    return SqlResources.read("sql/restore/" + name + ".sql");
+  }
+}

@@ -1,0 +1,69 @@
+package io.twinbox.command.recover;
+
+import io.twinbox.command.cli.Databases;
+import io.twinbox.config.TopicSettings;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+import java.util.Map;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+
+/**
+ * A consumer as its database knows it. A pod has only its own folder.
+ *
+ * @param topic null if it is not certain
+ * @param keyParts null if they are not certain
+ * @param repeatCall null if it is not known to make calls
+ * @param hasBegun whether it had applied anything at the time of the backup
+ */
+record RecordedConsumer(
+    String name, String topic, String keyParts, String repeatCall, boolean hasBegun) {
+
+  static List<RecordedConsumer> in(RestoredDatabase database) {
+    return database
+        .jdbc()
+        .query(LostEvents.statement("consumers"), new DataClassRowMapper<>(RecordedConsumer.class));
+  }
+
+  boolean isCertain() {
+    return topic != null && keyParts != null;
+  }
+
+  MapSqlParameterSource addTo(MapSqlParameterSource parameters) {
+    return parameters
+        .addValue("consumer", name)
+        .addValue("topic", topic)
+        .addValue("key_parts", keyParts)
+        .addValue("repeat_call", repeatCall, Types.OTHER);
+  }
+
+  /**
+   * Stores its lost events, unless only an operator can tell which those are.
+   *
+   * @param other another database that may have its topic's outbox, or null
+   * @return why they are not stored, or null
+   */
+  String store(LostEvents lost, RestoredDatabase own, RestoredDatabase other, Environment settings)
+      throws SQLException, IOException {
+    if (!isCertain() || keyParts.contains("message-id")) {
+      return "its topic or its key (twinbox.consume.key) does not tell which events are its own. Run its commands in its folder or its maintain pod";
+    }
+    RestoredDatabase outbox = own.findOutbox(topic, other);
+    if (outbox == null) {
+      return "the outbox of %s is not in this database. If it is in another one, its command needs both (docs/restore.md#two-databases)"
+          .formatted(topic);
+    }
+    Databases databases =
+        new Databases(TopicSettings.with(settings, Map.of("twinbox.consumer", name)));
+    if (lost.store(outbox, databases, null, batch -> hasBegun && !batch.hasOld())) {
+      return null;
+    }
+    return (hasBegun
+            ? "it lacks events from before the backup"
+            : "it had applied nothing at the time of the backup")
+        + ". If it should have every event of its topic, run its commands as they are. Otherwise add --attributes for its subscription's filter, or --from for the time when that was created. If it has got a history since the backup, run inbox-history again first";
+  }
+}

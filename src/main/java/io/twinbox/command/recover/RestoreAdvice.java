@@ -1,0 +1,100 @@
+package io.twinbox.command.recover;
+
+import io.twinbox.command.cli.Shell;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The next steps that {@code restore} prints. Its commands work in a shell and in kubectl exec. */
+final class RestoreAdvice {
+
+  private static final Path HERE = Path.of(".");
+  private static final String PROGRAM = Shell.program(HERE, HERE);
+
+  private final List<String> steps = new ArrayList<>();
+  private final String reason;
+  private final String commit;
+
+  RestoreAdvice(String reason) {
+    this.reason = "--reason=" + Shell.quote(reason);
+    commit = this.reason + " --yes";
+  }
+
+  void repeatWhatWasLost(Instant backup) {
+    steps.add(
+        "If this database has an outbox, have its services emit again what they have emitted since then. Do that before you end the hold, or they will look new, and their calls will be made again. The counts above include only events that are back already.");
+    steps.add(
+        "Repeat the discards, erasures and pauses of that time. In the old database, this lists them:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
+            .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  void commit(String options) {
+    steps.add(
+        "Look at the dry run again, and then run:%n  %s restore%s %s"
+            .formatted(PROGRAM, options, commit));
+  }
+
+  /** Returns the commands in one line. */
+  String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
+    String program =
+        programFor(
+            consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox(), HERE);
+    String restore =
+        "%s inbox-restore --backup=%s --stopped=%s --restored %s"
+            .formatted(program, database.backup(), database.until(), commit);
+    String resume = "%s resume %s".formatted(program, commit);
+    steps.add(
+        "Bring back the events of %s:%n  %s%n  %s".formatted(consumer.name(), restore, resume));
+    return restore + " && " + resume;
+  }
+
+  /**
+   * @param hasRestored whether consumers that have no call in doubt yet may still get some
+   */
+  void settleCalls(RestoredDatabase database, boolean hasRestored) {
+    for (Map<String, Object> row :
+        database
+            .jdbc()
+            .queryForList(LostEvents.statement("to-settle"), Map.of("has_restored", hasRestored))) {
+      steps.add(
+          "Settle the calls of %s. %s Then look at this dry run, which prints the next command:%n  %s call-settle --made=FILE --others=make %s"
+              .formatted(
+                  row.get("consumer"),
+                  row.get("advice"),
+                  programFor(row.get("consumer"), database.isSeparateOutbox(), HERE),
+                  reason));
+    }
+  }
+
+  void check(Instant from) {
+    steps.add(
+        "List what is still in doubt, and follow the advice until the list stays empty. A settled message may emit further events, which are in doubt too. Do the same in the databases of other consumers:%n  %s doubts"
+            .formatted(PROGRAM));
+    steps.add(
+        "Check each consumer, in its maintain pod or its folder:%n  %s reconcile --from=%s --final"
+            .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  void print(PrintWriter out) {
+    steps.forEach(step -> out.printf("%n- %s%n", step));
+  }
+
+  /**
+   * @param consumer null if the command has to run in its folder
+   * @param isWithOutbox whether it is a consumer in the outbox's database, although two are set
+   */
+  static String programFor(Object consumer, boolean isWithOutbox, Path folder) {
+    List<String> variables = new ArrayList<>();
+    if (isWithOutbox) {
+      variables.add("TWINBOX_RECONCILE_INBOX_URL=");
+    }
+    if (consumer != null) {
+      variables.add("TWINBOX_CONSUMER=" + Shell.quote(consumer));
+    }
+    return Shell.program(folder, HERE, variables.toArray(String[]::new));
+  }
+}

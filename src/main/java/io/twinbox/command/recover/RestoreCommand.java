@@ -1,0 +1,238 @@
+package io.twinbox.command.recover;
+
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Heartbeat;
+import io.twinbox.command.cli.Lines;
+import io.twinbox.command.cli.Target.Side;
+import io.twinbox.command.recover.RestoredDatabase.Hold;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Brings back what the consumers of a restored database have lost, and ends its hold. */
+@Command(
+    name = "restore",
+    description =
+        "After a restore of the database: stores the events that its consumers have lost, puts their"
+            + " calls in doubt, and ends the hold. Follow the steps in docs/restore.md.")
+public final class RestoreCommand implements Callable<Integer> {
+
+  private final Environment environment;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "TIME",
+      description =
+          "The time that the database was set back to. Needed only if it is not held, or does not know")
+  private Instant backup;
+
+  @Option(
+      names = "--database",
+      paramLabel = "outbox|inbox",
+      description = "With --backup and TWINBOX_RECONCILE_INBOX_URL: the one that was restored")
+  private Side side;
+
+  @Option(
+      names = "--nothing-lost",
+      description = "Only end the hold, as after a planned move or an upgrade of PostgreSQL")
+  private boolean nothingLost;
+
+  @Mixin private CommitOptions commit;
+
+  public RestoreCommand(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Integer call() throws SQLException, IOException, InterruptedException {
+    Databases databases = new Databases(environment).distinct();
+    requireValidOptions(databases);
+    RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
+    try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
+        RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
+      // The outbox commits first, so that its events are in doubt before a consumer goes on.
+      List<RestoredDatabase> both = outbox == null ? List.of(inbox) : List.of(outbox, inbox);
+      RestoredDatabase named = backup == null ? null : side == Side.outbox ? both.get(0) : inbox;
+      List<RestoredDatabase> held =
+          both.stream().filter(it -> it.hold() != null || it == named).toList();
+      if (held.isEmpty()) {
+        say(
+            "The database is not held, so there is nothing to do. If it was restored all the same, check that this is the restored one, and add --backup.");
+        advice.settleCalls(inbox, false);
+      } else if (nothingLost) {
+        for (RestoredDatabase database : held) {
+          requireNoLoss(database);
+        }
+      } else {
+        for (RestoredDatabase database : held) {
+          String name = outbox == null ? "" : database == outbox ? "The outbox: " : "The inbox: ";
+          begin(database, name, database == named ? backup : null);
+        }
+        restore(held, both, advice);
+      }
+      end(held, advice);
+    }
+    advice.print(spec.commandLine().getOut());
+    return 0;
+  }
+
+  private void requireValidOptions(Databases databases) {
+    if (backup != null && (nothingLost || !backup.isBefore(Instant.now()))) {
+      throw new ParameterException(
+          spec.commandLine(), "--backup must be in the past, and does not go with --nothing-lost");
+    }
+    if (backup != null && databases.hasSeparateInbox() && side == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Two databases are set, so --backup needs --database");
+    }
+  }
+
+  private void requireNoLoss(RestoredDatabase database) throws SQLException {
+    say(database.hold().why() + ".");
+    if (database.hold().cause().equals("lost work")) {
+      throw new IllegalStateException("Something was lost, so leave out --nothing-lost.");
+    }
+    database.begin();
+  }
+
+  /** Says what has happened, refuses what would be unsafe, and begins the transaction. */
+  private void begin(RestoredDatabase database, String name, Instant given)
+      throws SQLException, InterruptedException {
+    Hold hold = database.hold();
+    say(
+        name
+            + (hold == null ? "The database is not held, so this holds it first" : hold.why())
+            + ".");
+    if (given == null && hold.backup() == null) {
+      throw new IllegalStateException(
+          "It does not know the time of its backup. Add --backup, and if in doubt choose an earlier time.");
+    }
+    if (commit.isConfirmed() && hold == null) {
+      database.beginHold();
+    }
+    if (commit.isConfirmed()) {
+      database.awaitProcesses(null);
+    }
+    database.begin(given, null);
+    say(
+        "It has lost what happened after %s."
+            .formatted(database.backup().truncatedTo(ChronoUnit.SECONDS)));
+    List<String> unread = database.unreadTopics();
+    if (!unread.isEmpty()) {
+      String problem =
+          "produce has yet to read the lost rows of %s again. Wait for its next run, or start one. If it no longer exists, pause it with pause --part=produce."
+              .formatted(String.join(", ", unread));
+      if (commit.isConfirmed()) {
+        throw new IllegalStateException(problem + " The database stays held.");
+      }
+      say(problem);
+    }
+  }
+
+  /**
+   * @param both the outbox's database comes first
+   */
+  private void restore(
+      List<RestoredDatabase> held, List<RestoredDatabase> both, RestoreAdvice advice)
+      throws SQLException, IOException {
+    for (RestoredDatabase database : held) {
+      for (RecordedConsumer consumer : RecordedConsumer.in(database)) {
+        // inbox-restore may have ended its hold.
+        if (database.hold() == null || database.holds(consumer.name())) {
+          restore(consumer, database, database == both.get(0) ? null : both.get(0), advice);
+        }
+      }
+    }
+    if (commit.isConfirmed()) {
+      both.forEach(database -> advice.settleCalls(database, true));
+      advice.check(Collections.min(held.stream().map(RestoredDatabase::firstEvent).toList()));
+    } else {
+      advice.repeatWhatWasLost(
+          Collections.min(held.stream().map(RestoredDatabase::backup).toList()));
+    }
+  }
+
+  private void restore(
+      RecordedConsumer consumer,
+      RestoredDatabase database,
+      RestoredDatabase outbox,
+      RestoreAdvice advice)
+      throws SQLException, IOException {
+    MapSqlParameterSource parameters =
+        consumer
+            .addTo(
+                new MapSqlParameterSource(
+                    Map.of("attributes", "{}", "reason", commit.requireReason())))
+            .addValue("backup", database.backup(), Types.OTHER)
+            .addValue("stopped", null, Types.OTHER);
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf("%n%s%n", consumer.name());
+    try (Heartbeat progress = new Heartbeat(spec.commandLine().getErr())) {
+      LostEvents lost = new LostEvents(database, parameters, progress);
+      String problem = consumer.store(lost, database, outbox, environment);
+      lost.putInDoubt();
+      List<Map<String, Object>> summary = lost.summary();
+      summary.forEach(
+          row -> out.printf("%,12d  %s%n", (Long) row.get("messages"), row.get("outcome")));
+      if (problem == null && summary.isEmpty()) {
+        Lines.wrap(
+            out,
+            "  ",
+            "Nothing to store for now. It may still have lost events. A service has to emit its own again; those of another consumer's handler come back by themselves.",
+            2);
+      } else if (problem != null) {
+        Lines.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
+      }
+      if (problem != null && commit.isConfirmed()) {
+        database.pause(
+            consumer.name(),
+            "restore has not stored its lost events, because %s. Its commands: %s"
+                .formatted(problem, advice.bringBack(consumer, database)));
+      }
+    }
+  }
+
+  private void end(List<RestoredDatabase> held, RestoreAdvice advice) throws SQLException {
+    if (!held.isEmpty() && commit.isConfirmed()) {
+      held.forEach(database -> database.endHold(null, commit.requireReason()));
+      for (RestoredDatabase database : held) {
+        database.commit();
+      }
+      List<String> paused = held.stream().flatMap(database -> database.pauses().stream()).toList();
+      say(
+          "%nThe hold has ended. %s"
+              .formatted(
+                  paused.isEmpty()
+                      ? "consume and dispatch go on within 5 seconds."
+                      : "These stay paused until you resume them: %s."
+                          .formatted(String.join(", ", paused))));
+    } else if (!held.isEmpty()) {
+      say("%nThis was a dry run. The next steps:".formatted());
+      advice.commit(
+          (nothingLost ? " --nothing-lost" : "")
+              + (backup == null ? "" : " --backup=" + backup)
+              + (side == null ? "" : " --database=" + side));
+    }
+  }
+
+  private void say(String text) {
+    spec.commandLine().getOut().println(text);
+  }
+}
