@@ -151,11 +151,12 @@ class SubscriptionConsumerTest extends TwinboxTest {
     CompletableFuture<Long> sender = new CompletableFuture<>();
     CompletableFuture<Void> gate = new CompletableFuture<>();
     // The client logs this after it has taken them from its queue, and before it sends them.
-    Logger client = Logger.getLogger("com.google.cloud.pubsub.v1.MessageDispatcher");
+    Logger client = Logger.getLogger("ack-batch");
     client.setLevel(Level.FINER);
     client.setFilter(
         line -> {
-          if (line.getMessage().equals("Sending {0} acks") && line.getParameters()[0].equals(1)) {
+          if (line.getMessage().startsWith("Sending {0} ACKs")
+              && line.getParameters()[0].equals(1)) {
             sender.complete(line.getLongThreadID());
             gate.join();
           }
