@@ -43,6 +43,8 @@ public final class TopicCamel {
   /** Creates a context besides the one that Spring has created. */
   static CamelContext create(Environment settings, DataSource database, BeanRepository beans) {
     CamelContext camel = new DefaultCamelContext(beans);
+    // Nobody monitors this context, and its MBeans would take a third of its start.
+    camel.disableJMX();
     camel.getPropertiesComponent().addPropertiesSource(new TopicSettings(settings));
     setUp(camel, settings);
     setUpForConsumer(camel, settings, database);

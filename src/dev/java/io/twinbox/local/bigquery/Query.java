@@ -81,12 +81,14 @@ final class Query {
       columns.put(
           column.getName(), TypeFactory.nonUniqueNames().deserialize(column.getColumn().getType()));
     }
-    List<ResolvedTableScanProto> scans = find(ResolvedTableScanProto.class, statement);
+    List<Message> nodes = new ArrayList<>();
+    addNodes(statement, nodes);
+    List<ResolvedTableScanProto> scans = find(ResolvedTableScanProto.class, nodes);
     long bytes = 0;
     for (ResolvedTableScanProto scan : scans) {
       String name = scan.getTable().getName();
       Table table = read.get(name);
-      requirePartitionFilter(table, statement);
+      requirePartitionFilter(table, nodes);
       inputs.put(name, table.rows());
       columnsRead.putAll(name, scan.getColumnIndexListList());
       for (TableData.Row row : inputs.get(name)) {
@@ -98,11 +100,11 @@ final class Query {
     bytesProcessed = bytes;
     rowByRow =
         scans.size() == 1
-            && find(ResolvedScanProto.class, statement).size()
+            && find(ResolvedScanProto.class, nodes).size()
                 == scans.size()
-                    + find(ResolvedProjectScanProto.class, statement).size()
-                    + find(ResolvedFilterScanProto.class, statement).size()
-                    + find(ResolvedArrayScanProto.class, statement).size();
+                    + find(ResolvedProjectScanProto.class, nodes).size()
+                    + find(ResolvedFilterScanProto.class, nodes).size()
+                    + find(ResolvedArrayScanProto.class, nodes).size();
     query =
         GoogleSql.get().prepare(flatSql, options, catalog).toBuilder().addAllParams(values).build();
   }
@@ -138,9 +140,9 @@ final class Query {
     }
   }
 
-  private static void requirePartitionFilter(Table table, ResolvedQueryStmtProto statement) {
+  private static void requirePartitionFilter(Table table, List<Message> nodes) {
     if (table.partitionColumn != null
-        && find(ResolvedFilterScanProto.class, statement).stream()
+        && find(ResolvedFilterScanProto.class, nodes).stream()
             .noneMatch(filter -> compares(filter.getFilterExpr(), table.partitionColumn))) {
       throw ApiError.invalidQuery(
           "Cannot query over table '%s.%s' without a filter over column(s) '%s' that can be used for partition elimination"
@@ -163,19 +165,19 @@ final class Query {
                     part.getResolvedColumnRefNode().getColumn().getName().equalsIgnoreCase(column));
   }
 
-  private static <T extends Message> List<T> find(Class<T> type, Message node) {
-    List<T> found = new ArrayList<>();
-    if (type.isInstance(node)) {
-      found.add(type.cast(node));
-    }
+  private static <T extends Message> List<T> find(Class<T> type, List<Message> nodes) {
+    return nodes.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private static void addNodes(Message node, List<Message> nodes) {
+    nodes.add(node);
     for (Object value : node.getAllFields().values()) {
       for (Object item : value instanceof List<?> list ? list : List.of(value)) {
         if (item instanceof Message message) {
-          found.addAll(find(type, message));
+          addNodes(message, nodes);
         }
       }
     }
-    return found;
   }
 
   /** BigQuery bills at least 10 MiB per table, and rounds up to whole mebibytes. */
