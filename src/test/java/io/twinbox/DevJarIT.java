@@ -6,7 +6,6 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +25,7 @@ class DevJarIT {
 
   private static String run(String... arguments) {
     try (TwinboxProcess command = TwinboxProcess.devJar(arguments).start()) {
-      assertThat(command.exitCode(Duration.ofMinutes(3))).as(command::output).isZero();
+      assertThat(command.exitCode()).as(command::output).isZero();
       return command.output();
     }
   }

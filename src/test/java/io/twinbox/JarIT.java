@@ -6,7 +6,6 @@ import io.twinbox.testing.Pom;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +28,7 @@ class JarIT extends TwinboxTest {
   void theJarPrintsTheVersionOfThePom() throws IOException {
     try (TwinboxProcess twinbox =
         TwinboxProcess.java("version", "-jar", "target/twinbox.jar", "--version").start()) {
-      assertThat(twinbox.exitCode(Duration.ofMinutes(1))).isZero();
+      assertThat(twinbox.exitCode()).isZero();
       assertThat(twinbox.output()).contains("Twinbox " + Pom.version());
     }
   }

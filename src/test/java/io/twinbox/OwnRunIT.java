@@ -2,14 +2,13 @@ package io.twinbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,8 +16,6 @@ import org.springframework.util.FileSystemUtils;
 
 @Tag("slow")
 class OwnRunIT {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 180));
 
   @Test
   void commandsReachTheirOwnRunAndAKilledOneLeavesNothingBehind(@TempDir Path home)
@@ -44,9 +41,8 @@ class OwnRunIT {
 
       int port = Integer.parseInt(one.output().replaceAll("(?s).*:(\\d+)/postgres.*", "$1"));
       one.kill9();
-      await().atMost(PATIENCE).until(() -> Files.notExists(Path.of(row[1])));
-      await()
-          .atMost(PATIENCE)
+      Patience.whileAProcessStarts().until(() -> Files.notExists(Path.of(row[1])));
+      Patience.whileAProcessStarts()
           .untilAsserted(
               () ->
                   assertThatIOException().isThrownBy(() -> new Socket("127.0.0.1", port).close()));
@@ -81,15 +77,14 @@ class OwnRunIT {
   }
 
   private static void awaitOutput(TwinboxProcess run, String... texts) {
-    await()
-        .atMost(PATIENCE)
+    Patience.whileAProcessStarts()
         .failFast(() -> assertThat(run.isAlive()).as(run::output).isTrue())
         .untilAsserted(() -> assertThat(run.output()).contains(texts));
   }
 
   private static String run(int exitCode, Path folder, String... arguments) {
     try (TwinboxProcess command = TwinboxProcess.devJar(arguments).in(folder).start()) {
-      assertThat(command.exitCode(PATIENCE)).as(command::output).isEqualTo(exitCode);
+      assertThat(command.exitCode()).as(command::output).isEqualTo(exitCode);
       return command.output();
     }
   }

@@ -19,6 +19,9 @@ public final class LocalPostgres implements AutoCloseable {
   public static final String USER = "postgres";
   public static final String PASSWORD = "postgres";
 
+  /** A system property with the folder for the servers' files, instead of the temporary one. */
+  public static final String DATA_FOLDER = "local-postgres.data";
+
   private final Closeable server;
   private final String host;
   private final int port;
@@ -60,6 +63,10 @@ public final class LocalPostgres implements AutoCloseable {
             // Whoever starts the server closes it, after its clients.
             .setRegisterShutdownHook(false);
     try {
+      String data = System.getProperty(DATA_FOLDER);
+      if (data != null) {
+        builder.setDataDirectory(Files.createTempDirectory(Path.of(data), "twinbox-postgres"));
+      }
       return startInAnyLocale(builder, Files.createTempFile("twinbox-postgres", ".log"));
     } catch (IOException e) {
       throw new UncheckedIOException("The embedded PostgreSQL did not start: " + e.getMessage(), e);

@@ -42,6 +42,7 @@ public final class InboxBenchmark extends TwinboxTest {
         2_000_000);
     start(
         "consume",
+        "camel.main.jmx-enabled=true",
         "twinbox.topic-dir=topics/invoices",
         "management.metrics.use-global-registry=false");
     List<String> payloads = InvoicesSample.rows(MESSAGES);

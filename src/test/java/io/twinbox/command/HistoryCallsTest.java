@@ -336,7 +336,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   private long inInbox(String table) {
-    return inbox.queryForObject("SELECT count(*) FROM " + table, Long.class);
+    return poll(inbox, sql -> sql.queryForObject("SELECT count(*) FROM " + table, Long.class));
   }
 
   private static String rows(String name, int count, String watermark) {
@@ -360,7 +360,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   private void produce() {
-    stop(start("produce", "bigquery.emulator.host=" + bigQuery.url(), PATIENT_POOL));
+    stop(start("produce", "bigquery.emulator.host=" + bigQuery.url()));
   }
 
   private void dispatch() {

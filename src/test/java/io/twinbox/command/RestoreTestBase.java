@@ -140,7 +140,7 @@ abstract class RestoreTestBase extends CommandTestBase {
   }
 
   List<String> applied() {
-    return inbox.queryForList("SELECT what FROM effect ORDER BY n", String.class);
+    return poll(inbox, sql -> sql.queryForList("SELECT what FROM effect ORDER BY n", String.class));
   }
 
   /** Writes the service's records to a file, and returns the option that names it. */

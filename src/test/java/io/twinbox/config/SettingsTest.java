@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.testing.TwinboxProcess;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -176,7 +175,7 @@ class SettingsTest {
     variables.put("NO_GCE_CHECK", "true");
     try (TwinboxProcess process =
         TwinboxProcess.classes("no-credentials").with(variables).start()) {
-      assertThat(process.exitCode(Duration.ofMinutes(1))).isEqualTo(1);
+      assertThat(process.exitCode()).isEqualTo(1);
       assertThat(process.output())
           .contains("No Google credentials were found. On GKE,")
           .doesNotContain("\tat ");

@@ -3,9 +3,9 @@ package io.twinbox.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ class BacklogTest extends TwinboxTest {
       eventually().until(() -> count("effect") > EVENTS / 3);
       killed.kill9();
 
-      eventually().atMost(Duration.ofMinutes(3)).until(() -> backlog() == 0);
+      Patience.whileAProcessStarts().until(() -> backlog() == 0);
     }
     assertThat(effects()).hasSize(EVENTS).doesNotHaveDuplicates();
     assertThat(count("inbox_message WHERE state <> 'applied'")).isZero();

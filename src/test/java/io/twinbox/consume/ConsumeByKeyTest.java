@@ -63,7 +63,6 @@ class ConsumeByKeyTest extends TwinboxTest {
         start(
                 "consume,dispatch",
                 "twinbox.consume.key=attributes.source,payload.id",
-                PATIENT_POOL,
                 "twinbox.consume.max-attempts=1")
             .getEnvironment();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -88,6 +89,7 @@ class ConsumeOneByOneTest extends ConsumeSpec {
   @ExtendWith(OutputCaptureExtension.class)
   void anOutageDuringTheLastAttemptOfAStoredMessageDoesNotCount(CapturedOutput log)
       throws Exception {
+    waitForConnections(Duration.ofSeconds(1));
     String database = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
     try (Connection gate = closedGate();
         Connection admin = dataSource(databaseUrl.replace(database, "postgres")).getConnection();

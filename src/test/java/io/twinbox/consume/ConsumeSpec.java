@@ -6,12 +6,14 @@ import com.google.pubsub.v1.PubsubMessage;
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.twinbox.database.Pause;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.DataAccessException;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** What consume guarantees, with two pods that read one subscription during all tests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -164,6 +167,7 @@ abstract class ConsumeSpec extends TwinboxTest {
   /** An attempt that the last test has left running must not take effect during this one. */
   @BeforeEach
   void empty() {
+    waitForConnections(Patience.LIMIT);
     awaitBacklog();
     jdbc.execute("SELECT twinbox_pause('consume', 'ledger', 'between tests')");
     eventually()
@@ -173,6 +177,17 @@ abstract class ConsumeSpec extends TwinboxTest {
             + " DELETE FROM transactional_inbox; DELETE FROM script; DELETE FROM effect");
     jdbc.execute("SELECT twinbox_resume('consume', 'ledger', 'between tests')");
     eventually().until(this::refreshPause);
+  }
+
+  /** Only tests of an outage shorten this. In others, a stall must not look like one. */
+  void waitForConnections(Duration limit) {
+    for (ConfigurableApplicationContext pod : running()) {
+      HikariDataSource pool = pod.getBean(HikariDataSource.class);
+      pool.setConnectionTimeout(limit.toMillis());
+      // Otherwise, the running pool would take up to 30 seconds to notice.
+      ReflectionTestUtils.setField(
+          pool.getHikariPoolMXBean(), "connectionTimeout", limit.toMillis());
+    }
   }
 
   /** Returns false if a pod could not read it, as just after an outage. */
@@ -554,6 +569,7 @@ abstract class ConsumeSpec extends TwinboxTest {
 
   @Test
   void messagesWaitWhileTheDatabaseIsAway() throws Exception {
+    waitForConnections(Duration.ofSeconds(1));
     long nacks = pubSub.stats().nacks();
     String database = databaseUrl.substring(databaseUrl.lastIndexOf('/') + 1);
     try (Connection admin = dataSource(databaseUrl.replace(database, "postgres")).getConnection();

@@ -93,7 +93,6 @@ class EditedRoutesTest extends TwinboxTest {
                 "twinbox.consume.concurrency=1",
                 "twinbox.consume.batch-size=20",
                 "twinbox.consume.max-attempts=1",
-                PATIENT_POOL,
                 "twinbox.dispatch.retry-interval=100ms",
                 "logging.level.io.twinbox.consume=DEBUG")
             .getBean(CamelContext.class);

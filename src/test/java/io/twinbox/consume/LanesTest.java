@@ -158,7 +158,7 @@ class LanesTest {
 
   /** Such as the only probe during an outage, when no stored message is due. */
   @Test
-  @Timeout(60)
+  @Timeout(180)
   void aTurnThatIsPassedOnIsNoticed() throws InterruptedException {
     doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
         .when(pace)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +85,7 @@ class LargeMessagesTest extends TwinboxTest {
     publish("dense", 1, SMALL_OBJECTS);
 
     try (TwinboxProcess pod = pod(240)) {
-      assertThat(pod.exitCode(Duration.ofMinutes(3))).isEqualTo(3);
+      assertThat(pod.exitCode()).isEqualTo(3);
     }
     assertThat(count("inbox_dead WHERE last_error LIKE '%Give consume more memory%'")).isOne();
   }

@@ -77,7 +77,6 @@ class TracesTest extends TwinboxTest {
     start(
         "dispatch,consume",
         "twinbox.consume.max-attempts=1",
-        PATIENT_POOL,
         "provider.url=" + provider.url(),
         "management.opentelemetry.otlp.endpoint=" + collector.url(),
         "management.opentelemetry.tracing.export.schedule-delay=20ms");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-@Timeout(60)
+@Timeout(180)
 @Tag("slow")
 class PatientSocketFactoryTest extends TwinboxTest {
 

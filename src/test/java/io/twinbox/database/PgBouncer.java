@@ -1,10 +1,10 @@
 package io.twinbox.database;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
+import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -95,8 +95,7 @@ final class PgBouncer implements AutoCloseable {
   }
 
   private void awaitLine(String text, int earlier) {
-    await()
-        .atMost(Duration.ofSeconds(60))
+    Patience.whileAProcessStarts()
         .pollInterval(Duration.ofMillis(10))
         .until(() -> linesWith(text) > earlier);
   }

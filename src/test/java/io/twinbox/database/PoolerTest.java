@@ -146,12 +146,14 @@ class PoolerTest extends TwinboxTest {
     start(
         "produce,dispatch,consume",
         database,
+        IMPATIENT_POOL,
         "bigquery.emulator.host=" + bigQuery.url(),
         "twinbox.produce.interval=1s",
         "twinbox.dispatch.retry-interval=200ms");
     start(
         "consume",
         database,
+        IMPATIENT_POOL,
         "twinbox.topic-dir=" + chargesDir,
         "twinbox.consumer=charges",
         "subscription.name=orders-charges");

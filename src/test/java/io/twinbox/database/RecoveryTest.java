@@ -155,7 +155,7 @@ class RecoveryTest extends TwinboxTest {
   }
 
   private void startPod() {
-    pod = start("consume", "provider.url=" + provider.url());
+    pod = start("consume", "provider.url=" + provider.url(), IMPATIENT_POOL);
   }
 
   private void startServer(String directory) throws IOException {

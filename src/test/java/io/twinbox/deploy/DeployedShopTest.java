@@ -102,7 +102,7 @@ class DeployedShopTest {
     Rendered shop = Rendered.from(deploy);
     start(shop, "orders-migrate");
     TwinboxProcess migrate = processes.remove("orders-migrate");
-    assertThat(migrate.exitCode(Duration.ofMinutes(3))).as(migrate::output).isZero();
+    assertThat(migrate.exitCode()).as(migrate::output).isZero();
     for (String workload : shop.pods().keySet()) {
       if (!workload.endsWith("-migrate")) {
         start(shop, workload).ready();

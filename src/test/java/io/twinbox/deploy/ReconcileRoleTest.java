@@ -11,7 +11,6 @@ import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ class ReconcileRoleTest {
             .with("SPRING_DATASOURCE_USERNAME", LocalPostgres.USER, "SERVER_ADDRESS", "127.0.0.1")
             .with("PUBSUB_EMULATOR_HOST", "127.0.0.1:1", "BIGQUERY_EMULATOR_HOST", "127.0.0.1:1")
             .start()) {
-      assertThat(migrate.exitCode(Duration.ofMinutes(2))).as(migrate::output).isZero();
+      assertThat(migrate.exitCode()).as(migrate::output).isZero();
     }
   }
 
@@ -100,7 +99,7 @@ class ReconcileRoleTest {
               .with("TWINBOX_TOPIC_DIR", mount.toString(), "SPRING_DATASOURCE_URL", postgres.url())
               .with("BIGQUERY_EMULATOR_HOST", bigQuery.url())
               .start()) {
-        assertThat(job.exitCode(Duration.ofMinutes(2))).as(job::output).isEqualTo(1);
+        assertThat(job.exitCode()).as(job::output).isEqualTo(1);
         assertThat(job.output()).contains("10.01", "inbox-replay").doesNotContain("denied");
       }
     }

@@ -105,7 +105,7 @@ class HandlerInTransactionTest extends TwinboxTest {
   void aFailedMessageLeavesNoTraceAndIsNotAcknowledged() throws Exception {
     createTopicAndSubscription();
     topicFile("divide.sql", "SELECT 1 / 0");
-    ApplicationContext twinbox = start("consume", "twinbox.reload=true", PATIENT_POOL);
+    ApplicationContext twinbox = start("consume", "twinbox.reload=true");
     SoftAssertions all = new SoftAssertions();
     for (Map.Entry<String, String> handler : FAILING.entrySet()) {
       handle(twinbox, handler.getKey());

@@ -67,7 +67,6 @@ class OneTransactionTest extends TwinboxTest {
         start(
             "consume",
             "twinbox.reload=true",
-            PATIENT_POOL,
             "spring.datasource.hikari.connection-init-sql=SELECT 1 / (1 - count(*)) FROM cannot_reset WHERE pid = pg_backend_pid()");
     twinbox
         .getBean(CamelContext.class)

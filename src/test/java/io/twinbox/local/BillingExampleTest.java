@@ -2,12 +2,12 @@ package io.twinbox.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.twinbox.TwinboxApplication;
 import io.twinbox.command.Commands;
 import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.dev.TwinboxDev;
+import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -70,12 +70,18 @@ class BillingExampleTest {
 
   private void runUntilAtRest() {
     Map<String, String> settings =
-        Map.of("spring.main.web-application-type", "none", "spring.jmx.enabled", "false");
+        Map.of(
+            "spring.main.web-application-type",
+            "none",
+            "spring.jmx.enabled",
+            "false",
+            "camel.main.jmx-enabled",
+            "false");
     run =
         new ProjectRun(
             List.of(project), settings, 0, (backends, console) -> true, new PrintWriter(runOutput));
     assertThat(run.start(true)).as("%s", runOutput).isTrue();
-    await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(300)).until(run::update);
+    Patience.whileAProcessStarts().pollInterval(Duration.ofMillis(300)).until(run::update);
     run.backends().settings().forEach(environment::setProperty);
   }
 

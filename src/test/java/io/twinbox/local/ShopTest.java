@@ -31,10 +31,16 @@ class ShopTest {
     StringWriter out = new StringWriter();
     Map<String, String> settings =
         Map.of(
-            "spring.main.web-application-type", "none",
-            "spring.jmx.enabled", "false",
-            "twinbox.routes", "dispatch,consume",
-            "twinbox.consume.max-attempts", "1");
+            "spring.main.web-application-type",
+            "none",
+            "spring.jmx.enabled",
+            "false",
+            "camel.main.jmx-enabled",
+            "false",
+            "twinbox.routes",
+            "dispatch,consume",
+            "twinbox.consume.max-attempts",
+            "1");
     try (ProjectRun run =
         new ProjectRun(
             List.of(SHOP), settings, 0, (backends, console) -> true, new PrintWriter(out))) {
@@ -47,7 +53,7 @@ class ShopTest {
           SELECT outbox_put('orders', '{"order_id": "O-3"}', '{"type": "order.canceled"}', 'O-3');
           SELECT outbox_put('ordres', '{}')
           """);
-      await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(300)).until(run::update);
+      Patience.whileAProcessStarts().pollInterval(Duration.ofMillis(300)).until(run::update);
 
       assertThat(jdbc.queryForList(Files.readString(SHOP.resolve("compare.sql"))))
           .hasSize(8)

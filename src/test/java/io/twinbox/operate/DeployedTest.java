@@ -86,7 +86,6 @@ abstract class DeployedTest extends TwinboxTest {
     all.add("spring.datasource.username=pod_" + routeSet);
     all.add("spring.datasource.password=" + DATABASE_PASSWORD);
     all.add("twinbox.migrations=wait");
-    all.add(PATIENT_POOL);
     return start(routeSet, all.toArray(String[]::new));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,11 +87,9 @@ class ProduceProcessTest {
     addRows(0, 2_000, "");
     bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
-      Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> count("pubsub_outbox") > 0);
+      Patience.whileAProcessStarts().until(() -> count("pubsub_outbox") > 0);
       jdbc.queryForList("SELECT twinbox_pause('produce', 'orders', 'INC-7')");
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> process.output().contains("was paused"));
+      Patience.whileAProcessStarts().until(() -> process.output().contains("was paused"));
       bigQuery.faults().clear();
       assertThat(process.exitCode(PATIENCE)).as(process.output()).isOne();
     }
@@ -118,7 +116,7 @@ class ProduceProcessTest {
     // After its first page, the run waits for the quota.
     bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
-      Awaitility.await().atMost(PATIENCE).until(() -> count("pubsub_outbox") > 0);
+      Patience.whileAProcessStarts().until(() -> count("pubsub_outbox") > 0);
       process.kill9();
     }
     assertThat(count("produce_run WHERE finished_at IS NOT NULL")).isZero();

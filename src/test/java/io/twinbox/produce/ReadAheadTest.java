@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.produce.ReadAhead.Page;
+import io.twinbox.testing.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -77,7 +78,7 @@ class ReadAheadTest {
         (index, count) -> {
           try {
             if (index > 0) {
-              together.await(1, TimeUnit.MINUTES);
+              together.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             }
           } catch (Exception e) {
             throw new IllegalStateException(e);

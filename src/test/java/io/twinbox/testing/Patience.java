@@ -12,14 +12,16 @@ public final class Patience {
 
   public static final Duration LIMIT = Duration.ofSeconds(Long.getLong("patience", 180));
 
+  /** A JVM starts on one thread, which gets a small share of a busy machine. */
+  public static final Duration FOR_A_START = LIMIT.multipliedBy(4);
+
   private Patience() {}
 
   public static ConditionFactory eventually() {
     return await().atMost(LIMIT).pollInterval(Duration.ofMillis(20));
   }
 
-  /** A JVM starts on one thread, which gets a small share of a busy machine. */
   public static ConditionFactory whileAProcessStarts() {
-    return await().atMost(LIMIT.multipliedBy(4)).pollInterval(Duration.ofMillis(100));
+    return await().atMost(FOR_A_START).pollInterval(Duration.ofMillis(100));
   }
 }

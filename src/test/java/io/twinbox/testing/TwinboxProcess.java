@@ -157,7 +157,7 @@ public final class TwinboxProcess implements AutoCloseable {
     HttpRequest probe =
         HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:%d/actuator/health/readiness".formatted(port)))
-            .timeout(Duration.ofSeconds(5))
+            .timeout(Patience.LIMIT)
             .build();
     Patience.whileAProcessStarts()
         .ignoreExceptionsInstanceOf(IOException.class)
@@ -215,7 +215,12 @@ public final class TwinboxProcess implements AutoCloseable {
     process.destroy();
   }
 
-  /** Waits for the process to exit. */
+  /** Waits for the process to exit, which may include its start. */
+  public int exitCode() {
+    return exitCode(Patience.FOR_A_START);
+  }
+
+  /** For long work, and for tests of a deadline. */
   public int exitCode(Duration timeout) {
     try {
       if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

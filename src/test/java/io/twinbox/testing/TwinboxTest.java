@@ -39,14 +39,13 @@ import org.awaitility.core.ConditionFactory;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.springframework.boot.ApplicationContextFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.FileSystemUtils;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
@@ -63,9 +62,8 @@ public abstract class TwinboxTest {
   protected static final String TOPIC_PATH = "projects/promises/topics/orders";
   protected static final String SUBSCRIPTION_PATH = "projects/promises/subscriptions/orders-ledger";
 
-  /** A setting for tests without an outage, in which a stall must not look like one. */
-  protected static final String PATIENT_POOL =
-      "spring.datasource.hikari.connection-timeout=" + Patience.LIMIT.toMillis();
+  /** For tests of an outage. In others, a stall of the machine must not look like one. */
+  protected static final String IMPATIENT_POOL = "spring.datasource.hikari.connection-timeout=1000";
 
   private static final LocalPostgres POSTGRES = startPostgres();
 
@@ -81,8 +79,7 @@ public abstract class TwinboxTest {
   protected JdbcTemplate jdbc;
   protected String databaseUrl;
   private String databaseName;
-  private JdbcTemplate polled;
-  private SingleConnectionDataSource polling;
+  private final KeptSessions sessions = new KeptSessions();
   private final List<ConfigurableApplicationContext> running = new CopyOnWriteArrayList<>();
 
   @BeforeEach
@@ -198,7 +195,7 @@ public abstract class TwinboxTest {
     for (ConfigurableApplicationContext context : running) {
       context.close();
     }
-    closePolling();
+    sessions.close();
     channel.shutdownNow();
     pubSub.close();
     FileSystemUtils.deleteRecursively(topicDir.toFile());
@@ -228,7 +225,7 @@ public abstract class TwinboxTest {
   /** Starts these route sets in this JVM, with further settings in the form {@code name=value}. */
   protected ConfigurableApplicationContext start(String routes, String... settings) {
     Map<String, String> all = new TreeMap<>(settings(routes));
-    all.put("spring.datasource.hikari.connection-timeout", "1000");
+    all.put("spring.datasource.hikari.connection-timeout", "" + Patience.LIMIT.toMillis());
     all.put("spring.jmx.enabled", "false");
     all.put("camel.main.run-controller", "false");
     all.put("logging.level.root", "WARN");
@@ -236,6 +233,7 @@ public abstract class TwinboxTest {
       String[] nameAndValue = setting.split("=", 2);
       all.put(nameAndValue[0], nameAndValue[1]);
     }
+    all.putIfAbsent("camel.main.jmx-enabled", all.get("spring.jmx.enabled"));
     // Most tests need no port, and are faster without one.
     boolean web = all.containsKey("server.port");
     LOGGING_SETUP.lock();
@@ -243,6 +241,7 @@ public abstract class TwinboxTest {
       ConfigurableApplicationContext context =
           new SpringApplicationBuilder(TwinboxApplication.class)
               .web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+              .contextFactory(web ? ApplicationContextFactory.DEFAULT : type -> new QuickContext())
               .registerShutdownHook(false)
               .initializers(prepared -> LOGGING_SETUP.unlock())
               .run(all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new));
@@ -289,13 +288,16 @@ public abstract class TwinboxTest {
 
   /** Puts an event into the outbox, as a service does. */
   protected UUID put(String payload, String attributes, String orderingKey) {
-    return jdbc.queryForObject(
-        "SELECT outbox_put(?, ?, CAST(? AS jsonb), ?)",
-        UUID.class,
-        TOPIC,
-        payload,
-        attributes,
-        orderingKey);
+    return sessions.run(
+        jdbc,
+        sql ->
+            sql.queryForObject(
+                "SELECT outbox_put(?, ?, CAST(? AS jsonb), ?)",
+                UUID.class,
+                TOPIC,
+                payload,
+                attributes,
+                orderingKey));
   }
 
   protected UUID put(String payload) {
@@ -334,35 +336,22 @@ public abstract class TwinboxTest {
   }
 
   protected long count(String table) {
-    return poll(sql -> sql.queryForObject("SELECT count(*) FROM " + table, Long.class));
+    return poll(jdbc, sql -> sql.queryForObject("SELECT count(*) FROM " + table, Long.class));
   }
 
   protected List<String> effects() {
-    return poll(sql -> sql.queryForList("SELECT what FROM effect ORDER BY what", String.class));
+    return poll(
+        jdbc, sql -> sql.queryForList("SELECT what FROM effect ORDER BY what", String.class));
   }
 
-  /** Keeps its connection: a new one for each look would take a third of a processor. */
-  private synchronized <T> T poll(Function<JdbcTemplate, T> query) {
-    if (polled != jdbc) {
-      closePolling();
-      polling =
-          new SingleConnectionDataSource(DataSourceUtils.getConnection(jdbc.getDataSource()), true);
-      polled = jdbc;
-    }
+  /** For a query that the test repeats until something has happened. */
+  protected <T> T poll(JdbcTemplate database, Function<JdbcTemplate, T> query) {
     try {
-      return query.apply(new JdbcTemplate(polling));
+      return sessions.run(database, query);
     } catch (DataAccessException e) {
-      // The test may have ended the session.
-      closePolling();
-      return query.apply(jdbc);
+      // The test may have ended the session just now.
+      return query.apply(database);
     }
-  }
-
-  private synchronized void closePolling() {
-    if (polling != null) {
-      polling.destroy();
-    }
-    polled = null;
   }
 
   protected static ConditionFactory eventually() {

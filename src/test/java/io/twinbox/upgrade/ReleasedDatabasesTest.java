@@ -8,6 +8,7 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   private void migrate() {
-    var job = start("", "twinbox.migrations=only", PATIENT_POOL);
+    var job = start("", "twinbox.migrations=only");
     assertThat(SpringApplication.exit(job)).isZero();
   }
 
@@ -408,7 +408,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     migrate();
     upgraded.set(true);
 
-    assertThat(busy).allSatisfy(work -> assertThat(work).succeedsWithin(Duration.ofMinutes(1)));
+    assertThat(busy).allSatisfy(work -> assertThat(work).succeedsWithin(Patience.LIMIT));
   }
 
   private void lockAsDispatchDoes() {

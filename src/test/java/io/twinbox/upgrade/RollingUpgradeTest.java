@@ -38,6 +38,12 @@ class RollingUpgradeTest extends TwinboxTest {
 
   private static final String LAST_RELEASE = "09c7eec";
 
+  /** How many invoices are under way. */
+  private static final int BACKLOG = 200;
+
+  /** The service stops here, or it would keep both processors busy while a pod starts. */
+  private volatile long maxInvoices = BACKLOG;
+
   private static Path jar(String commit) throws Exception {
     Path source = Path.of("target/released", commit);
     Path jar = source.resolve("target/twinbox.jar");
@@ -93,7 +99,7 @@ class RollingUpgradeTest extends TwinboxTest {
       awaitNewEffects();
 
       try (TwinboxProcess migrate = process("only", "").start()) {
-        assertThat(migrate.exitCode(Duration.ofMinutes(5))).as(migrate.output()).isZero();
+        assertThat(migrate.exitCode()).as(migrate.output()).isZero();
       }
       awaitNewEffects();
       try (TwinboxProcess current = process("wait", "dispatch,consume,maintain").start()) {
@@ -106,7 +112,7 @@ class RollingUpgradeTest extends TwinboxTest {
         released = released(jar, Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "2"));
         awaitNewEffects();
         current.sigterm();
-        current.exitCode(Duration.ofMinutes(3));
+        current.exitCode();
       }
       // docs/upgrade-from-early-versions.md has this statement for a rollback.
       jdbc.execute(
@@ -172,10 +178,13 @@ class RollingUpgradeTest extends TwinboxTest {
             start("dispatch,consume", "provider.url=" + provider.url(), "provider.key=secret");
         awaitNewCharges(chargesPerStep);
         stop(released);
+        // What was on its way to a pod that has stopped would wait for a minute.
+        pubSub.expireLeases();
         awaitNewCharges(chargesPerStep);
         released = released(jar, calls);
         awaitNewCharges(chargesPerStep);
         stop(current);
+        pubSub.expireLeases();
         awaitNewCharges(chargesPerStep);
       } finally {
         done.set(true);
@@ -252,7 +261,7 @@ class RollingUpgradeTest extends TwinboxTest {
     eventually().until(() -> count("inbox_message WHERE key = '%s'".formatted(key)) == 1);
   }
 
-  /** Keeps 200 invoices under way. An invoice's total is its customer's number. */
+  /** An invoice's total is its customer's number. */
   private int emitInvoices(AtomicBoolean done) {
     int emitted = 0;
     while (!done.get()) {
@@ -262,14 +271,16 @@ class RollingUpgradeTest extends TwinboxTest {
             "{}",
             "customer " + customer);
       }
-      int enough = emitted - 200;
-      eventually().until(() -> done.get() || count("charge") > enough);
+      int total = emitted;
+      eventually()
+          .until(() -> done.get() || total < Math.min(maxInvoices, count("charge") + BACKLOG));
     }
     return emitted;
   }
 
   private void awaitNewCharges(int charges) {
     long before = count("charge");
+    maxInvoices = before + charges + 2 * BACKLOG;
     eventually().until(() -> count("charge") > before + charges);
   }
 

@@ -35,7 +35,11 @@ public final class CallBenchmark extends TwinboxTest {
     jdbc.execute("ALTER TABLE charge ADD at timestamptz DEFAULT clock_timestamp()");
     LocalProvider provider = new LocalProvider(0);
     provider.answerAfter(Duration.ofMillis(50));
-    start("consume", "provider.url=" + provider.url(), "provider.key=secret");
+    start(
+        "consume",
+        "provider.url=" + provider.url(),
+        "provider.key=secret",
+        "camel.main.jmx-enabled=true");
     for (int round = 1; round <= rounds; round++) {
       jdbc.execute("TRUNCATE charge");
       Duration cpu = cpu();

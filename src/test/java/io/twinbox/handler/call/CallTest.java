@@ -50,7 +50,6 @@ class CallTest extends TwinboxTest {
           "consume",
           "provider.url=" + provider.url(),
           "provider.key=secret",
-          PATIENT_POOL,
           "twinbox.consume.max-attempts=2");
     }
   }

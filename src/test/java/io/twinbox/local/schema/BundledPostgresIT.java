@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +16,7 @@ class BundledPostgresIT extends ProjectWithSchema {
   private String test(int exitCode, String... environment) {
     try (TwinboxProcess test =
         TwinboxProcess.devJar("test", project.toString()).with(environment).start()) {
-      assertThat(test.exitCode(Duration.ofMinutes(2))).as(test::output).isEqualTo(exitCode);
+      assertThat(test.exitCode()).as(test::output).isEqualTo(exitCode);
       return test.output();
     }
   }
