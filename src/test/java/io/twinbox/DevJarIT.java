@@ -23,8 +23,11 @@ class DevJarIT {
         .containsPattern(LocalBigQuery.MISSING == null ? " 3 +3 +3\n" : "no query runs");
   }
 
+  /** Other tests skip Java's verifier, which may need classes that pom.xml leaves out. */
   private static String run(String... arguments) {
-    try (TwinboxProcess command = TwinboxProcess.devJar(arguments).start()) {
+    String verify = "-XX:+UnlockDiagnosticVMOptions -XX:+BytecodeVerificationRemote";
+    try (TwinboxProcess command =
+        TwinboxProcess.devJar(arguments).with("_JAVA_OPTIONS", verify).start()) {
       assertThat(command.exitCode()).as(command::output).isZero();
       return command.output();
     }

@@ -7,6 +7,7 @@ import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,20 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
 
     assertThat(jdbc.queryForList("SELECT state FROM inbox_call", String.class))
         .containsExactly(state);
+  }
+
+  @Test
+  void noCommandCommitsWithoutAReason() {
+    settings.put("twinbox.consumer", "charges");
+    for (String command :
+        List.of(
+            "restore",
+            "call-settle --made=-",
+            "inbox-history",
+            "inbox-restore --backup=2026-01-01 --with-outbox")) {
+      assertThat(run((command + " --yes").split(" "))).as(command).isEqualTo(2);
+      assertThat(err.toString()).startsWith("--yes needs --reason");
+    }
   }
 
   @Test
