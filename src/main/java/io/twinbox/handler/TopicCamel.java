@@ -43,7 +43,7 @@ public final class TopicCamel {
   /** Creates a context besides the one that Spring has created. */
   static CamelContext create(Environment settings, DataSource database, BeanRepository beans) {
     CamelContext camel = new DefaultCamelContext(beans);
-    // Nobody monitors this context, and its MBeans would take a third of its start.
+    // Nobody monitors this context, and its MBeans would take much of the time to start it.
     camel.disableJMX();
     camel.getPropertiesComponent().addPropertiesSource(new TopicSettings(settings));
     setUp(camel, settings);
