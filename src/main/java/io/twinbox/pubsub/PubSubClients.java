@@ -14,6 +14,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
@@ -39,14 +40,16 @@ public class PubSubClients {
   public Subscriber.Builder newSubscriber(
       String subscription, MessageReceiver receiver, ClientInterceptor... interceptors) {
     Subscriber.Builder builder = Subscriber.newBuilder(subscription, receiver);
+    List<ClientInterceptor> all = new ArrayList<>(List.of(interceptors));
     // The client's own settings, and the interceptors.
     InstantiatingGrpcChannelProvider.Builder channels =
         SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
             .setMaxInboundMessageSize(20 * 1024 * 1024)
             .setMaxInboundMetadataSize(4 * 1024 * 1024)
             .setKeepAliveTimeDuration(Duration.ofMinutes(5))
-            .setInterceptorProvider(() -> List.of(interceptors));
+            .setInterceptorProvider(() -> all);
     if (!emulatorHost.isBlank()) {
+      all.add(new UnansweredPings());
       builder.setCredentialsProvider(NoCredentialsProvider.create());
       channels
           .setEndpoint(emulatorHost)
