@@ -22,7 +22,8 @@ final class NextMigration {
   private NextMigration() {}
 
   /**
-   * If the newest migration has this subject, only its generated part is replaced.
+   * If the newest migration has this subject, only its generated part is replaced. A run that fails
+   * changes nothing.
    *
    * @param sql the folder that has {@code functions} and {@code schema}
    */
@@ -36,14 +37,30 @@ final class NextMigration {
     boolean exists = newest.toString().endsWith("__" + subject + ".sql");
     Path file =
         exists ? newest : folder.resolve("V%d__%s.sql".formatted(version(newest) + 1, subject));
-    String byHand = exists ? Files.readString(file).split(GENERATED, -1)[0] : "";
-    if (exists) {
-      Files.writeString(file, byHand);
+    if (exists && isCommitted(file)) {
+      throw new AssertionError(
+          file + " is committed, so a database may have run it. Choose another subject");
     }
+    String before = exists ? Files.readString(file) : "";
+    String byHand = before.split(GENERATED, -1)[0];
 
-    String changes = FunctionFiles.changes(sql.resolve("functions"), migrate(folder));
+    String changes;
+    try {
+      if (exists) {
+        Files.writeString(file, byHand);
+      }
+      changes = FunctionFiles.changes(sql.resolve("functions"), migrate(folder));
+    } finally {
+      if (exists) {
+        Files.writeString(file, before);
+      }
+    }
     if (changes.isEmpty()) {
-      throw new AssertionError("No function in sql/functions differs from the migrations");
+      throw new AssertionError(
+          before.contains(GENERATED)
+              ? "No function needs %s any more. Delete its generated part, or the file if that is all, and undo the changes to schema.sql and R__roles.sql"
+                  .formatted(file)
+              : "No function in sql/functions differs from the migrations");
     }
     Files.writeString(
         file, (byHand.isBlank() ? "" : byHand.strip() + "\n\n") + GENERATED + changes);
@@ -51,6 +68,14 @@ final class NextMigration {
     Files.writeString(
         roles,
         Files.readString(roles).replaceFirst("(?<=last changed in )V\\d+", "V" + version(file)));
+  }
+
+  private static boolean isCommitted(Path file) throws IOException {
+    Process git =
+        new ProcessBuilder("git", "cat-file", "-e", "HEAD:./" + file.getFileName())
+            .directory(file.getParent().toFile())
+            .start();
+    return git.onExit().join().exitValue() == 0;
   }
 
   /** Returns a new database with the migrations of this folder, not those of the last build. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,40 @@ class NextMigrationTest {
         .startsWith("CREATE TABLE rate")
         .contains("SELECT high")
         .doesNotContain("SELECT low");
+  }
+
+  @Test
+  void aSecondRunThatFailsKeepsTheMigration() throws Exception {
+    write("functions/all.sql", function("price", "2") + UNTOUCHED);
+    NextMigration.write(sql, "prices");
+
+    write("functions/all.sql", function("price", "typo()") + UNTOUCHED);
+    assertThatThrownBy(() -> NextMigration.write(sql, "prices")).hasMessageContaining("typo()");
+    write("functions/all.sql", PRICE + UNTOUCHED);
+    assertThatThrownBy(() -> NextMigration.write(sql, "prices")).hasMessageContaining("Delete");
+
+    assertThat(sql.resolve("schema/V10__prices.sql")).content().contains("RETURN 2");
+  }
+
+  @Test
+  void aCommittedMigrationIsNotChanged() throws Exception {
+    git("init");
+    git("add", ".");
+    git("-c", "user.name=test", "-c", "user.email=test", "commit", "--no-gpg-sign", "-mRelease");
+    write("functions/all.sql", function("price", "2") + UNTOUCHED);
+
+    assertThatThrownBy(() -> NextMigration.write(sql, "released"))
+        .hasMessageContaining("Choose another subject");
+
+    assertThat(sql.resolve("schema/V9__released.sql")).hasContent(PRICE + UNTOUCHED);
+  }
+
+  private void git(String... arguments) throws Exception {
+    ProcessBuilder git = new ProcessBuilder("git").directory(sql.toFile());
+    git.command().addAll(List.of(arguments));
+    // In a hook, these would lead to the real repository.
+    git.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
+    assertThat(git.start().waitFor()).isZero();
   }
 
   @Test
