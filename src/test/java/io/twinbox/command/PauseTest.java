@@ -194,7 +194,8 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> backlog() == 0);
     assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))
         .containsExactly("old", "new");
-    // A process whose last read is overdue takes the database for unreachable, and leaves its row.
+    // A process keeps its row if a last poll is still running, or if its last read is overdue.
+    repair("pause --wait");
     pod.getBean("consumePause", Pause.class).refresh();
     stop(pod);
     assertThat(count("twinbox_process WHERE part = 'consume'")).isZero();
