@@ -74,4 +74,15 @@ BEGIN
 END
 $$;
 
+-- Messages that are due at the same time are taken in the order of their rows on disk, which no seed decides either.
+DO $$
+DECLARE
+  definition CONSTANT text := pg_get_functiondef(CAST('inbox_take' AS regproc));
+  by_time    CONSTANT text := 'ORDER BY CASE WHEN replay THEN ''-infinity'' ELSE due_at END';
+BEGIN
+  ASSERT strpos(definition, by_time) > 0, 'inbox_take has another ORDER BY';
+  EXECUTE replace(definition, by_time, by_time || ', id');
+END
+$$;
+
 CALL simulation.back_up('empty');
