@@ -102,6 +102,27 @@ class TestCommandTest {
   }
 
   @Test
+  void aMergeKeyCopiesAnotherMap() throws IOException {
+    assertThat(
+            test(
+                """
+                - &first
+                  name: merges
+                  events:
+                    - payload: &chair {item: chair, quantity: 2}
+                    - payload: {item: <<, <<: *chair}
+                  expect:
+                    stock:
+                      - &row {item: chair, reserved: 2}
+                      - {<<: [*row], item: "<<"}
+                - <<: *first
+                  name: again
+                """))
+        .contains("ok      merges", "ok      again");
+    assertThat(test("- name: no map\n  <<: text")).startsWith("stock.test.yaml:2: ");
+  }
+
+  @Test
   void failuresAreReadAtAGlance() throws IOException {
     assertThat(
             test(

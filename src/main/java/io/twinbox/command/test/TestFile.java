@@ -30,7 +30,7 @@ import org.snakeyaml.engine.v2.schema.Schema;
 /** A file with tests. It knows the line of each name, map and list in it. */
 final class TestFile extends StandardConstructor {
 
-  /** JSON's scalars, so that 01234 and no are strings, and YAML's ways to write null. */
+  /** JSON's scalars, so that 01234 and no are strings, and YAML's nulls and merge key. */
   static final Schema SCHEMA =
       new JsonSchema() {
         @Override
@@ -38,7 +38,9 @@ final class TestFile extends StandardConstructor {
           return (value, plain) ->
               plain && value.matches("~|Null|NULL")
                   ? Tag.NULL
-                  : super.getScalarResolver().resolve(value, plain);
+                  : plain && value.equals("<<")
+                      ? Tag.MERGE
+                      : super.getScalarResolver().resolve(value, plain);
         }
       };
 
@@ -47,7 +49,12 @@ final class TestFile extends StandardConstructor {
       LoadSettings.builder()
           .setSchema(SCHEMA)
           .setTagConstructors(
-              Map.of(Tag.FLOAT, node -> new BigDecimal(((ScalarNode) node).getValue())))
+              Map.of(
+                  Tag.FLOAT,
+                  node -> new BigDecimal(((ScalarNode) node).getValue()),
+                  // As a value, it merges nothing.
+                  Tag.MERGE,
+                  node -> "<<"))
           .build();
 
   private final Path file;
