@@ -1,7 +1,13 @@
 -- Lists the messages or events of a group of failures, oldest first. A service that knows idempotency keys got idempotency_key, plus any suffix that call.camel.yaml adds. For others, go by called_at.
 -- @group      The group, as failures shows it
 -- @limit=100  At most this many
-SELECT f.id, f.key, f.ordering_key, f.attempts, f.last_at AS last_failed_at, f.next_attempt_at,
+SELECT f.id, f.key,
+       -- A consumer that keeps no order does not store the ordering key.
+       coalesce(f.ordering_key, (SELECT o.ordering_key
+                                 FROM transactional_inbox_dead_letter AS l
+                                 JOIN pubsub_outbox AS o ON o.id = inbox_event_id(l.attributes)
+                                 WHERE f.part = 'inbox' AND l.id = f.place)) AS ordering_key,
+       f.attempts, f.last_at AS last_failed_at, f.next_attempt_at,
        c.idempotency_key || CASE WHEN c.key_number > 1 THEN '/' || c.key_number ELSE '' END AS idempotency_key, c.called_at,
        f.error, f.rows_without_limit
 FROM (SELECT *, count(*) OVER () AS rows_without_limit

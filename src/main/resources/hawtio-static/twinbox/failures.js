@@ -53,6 +53,7 @@ function Group({ id, failures }) {
         return empty('This group is empty now', 'Its messages were applied or discarded, or have another error or state.');
       }
       const lookUp = group.call_state === 'unknown';
+      const isReplayed = group.state === 'dead' && rows.length > 0 && rows.every((row) => row.next_attempt_at);
       const differ = rows.some((row) => row.error !== group.error);
       const failure = { ...group, idempotency_key: rows.find((row) => row.id === chosen[0])?.idempotency_key };
       const ids = group.part === 'inbox' ? chosen.map(storedId) : chosen;
@@ -64,7 +65,7 @@ function Group({ id, failures }) {
             h('small', null, 'First ', ago(group.first_at), group.last_at && ', last ', ago(group.last_at))),
           h(ui.CardBody, { className: 'twinbox-stack' },
             h('pre', null, differ && h('small', null, 'For example:'), group.error),
-            h('p', null, group.advice),
+            h('p', null, isReplayed ? 'The messages below have been replayed, and are waiting for their consumer.' : group.advice),
             h(RepairButtons, { failure, consumer: group.part === 'inbox' ? group.name : '', chosen: ids, all: ticked.length ? undefined : group }),
             ticked.length > 0 && h('div', null, h(ui.Button, { variant: 'link', isInline: true, onClick: () => setTicked([]) }, 'Clear the selection')))),
         !failures.problem && loaded(members, (list) => h(React.Fragment, null,

@@ -48,10 +48,10 @@ const figures = ({ rows }) => rows.length === 1 && Object.values(rows[0]).every(
 const rows = (result) => (result.rows.length ? rowsTable('Result', result.rows) : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
 
 /**
- * @param {{operation: Operation, consumer: string, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void}} props
+ * @param {{operation: Operation, consumer: string, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void, done?: () => void}} props
  *   The optional ones are a dialog's. What is `given` is not asked for, and a `brief` one shows no rows.
  */
-export function OperationForm({ operation, consumer, given = {}, danger, brief, action, close }) {
+export function OperationForm({ operation, consumer, given = {}, danger, brief, action, close, done }) {
   const { processes, changed } = React.useContext(Console);
   const fields = operation.fields.filter((field) => !(field.name in given) && !isAskedLast(field));
   const reasonField = operation.fields.find(isAskedLast);
@@ -67,6 +67,7 @@ export function OperationForm({ operation, consumer, given = {}, danger, brief, 
     setAnswer({ ...next, values, committed: commit });
     setBusy(false);
     if (commit) changed();
+    if (commit && next.result) done?.();
   }
   const dryRun = () => send(reasonField ? { ...values, reason: 'dry run' } : values, false);
   const startsAtOnce = Boolean(close) && fields.length === 0 && !operation.refused;

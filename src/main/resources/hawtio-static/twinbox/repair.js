@@ -56,6 +56,7 @@ export function RepairButtons({ failure, consumer, chosen, all }) {
 /** @param {{repair: Repair, close(): void}} props */
 export function RepairDialog({ repair, close }) {
   const operation = operationsOf(React.useContext(Console).processes).find(({ name }) => name === repair.operation);
+  const [isDone, setDone] = React.useState(false);
   if (!operation) return null;
   const { verb, danger } = REPAIRS[operation.name];
   const single = repair.asGroup ? undefined : REPAIRS[operation.name].single;
@@ -67,15 +68,15 @@ export function RepairDialog({ repair, close }) {
       titleIconVariant: danger ? 'warning' : undefined,
     }),
     h(ui.ModalBody, { className: 'twinbox-stack' },
-      h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
-      single && (repair.idempotencyKey
+      !isDone && h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
+      !isDone && single && (repair.idempotencyKey
         ? h('p', null, 'Look up ', h('code', null, repair.idempotencyKey), ' at the service, plus any suffix that call.camel.yaml adds.')
         : h('p', null, "The service knows no idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
       repair.holdsBack
         ? h('p', null, `They hold back ${number(repair.holdsBack)} more, which then follow in their order.`)
         : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events of the same ordering key then go on without them.'),
       h(OperationForm, {
-        operation, danger, close, consumer: repair.consumer,
+        operation, danger, close, consumer: repair.consumer, done: () => setDone(true),
         action: (count) => `${verb} ${plural(count, noun(operation.name))}`,
         given: { [idsField(operation.name)]: repair.ids, error_like: '' },
       })));

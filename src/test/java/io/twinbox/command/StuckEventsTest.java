@@ -47,6 +47,20 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
+  void aGroupShowsOrderingKeysEvenIfItsConsumerKeepsNoOrder() throws IOException {
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, due_at, reason)
+        SELECT 'ledger', id, 'M-1', '{}', json_build_object('outbox_id', id), 1, 'infinity', 'unordered'
+        FROM outbox_put('orders', '{}', '{}', 'C-7') AS id
+        """);
+    String group =
+        jdbc.queryForObject(
+            "SELECT group_id FROM twinbox_failure WHERE error = 'unordered'", String.class);
+    assertThat(rows("failure-group --group=" + group, "ordering_key")).containsExactly("C-7");
+  }
+
+  @Test
   void failuresAreGroupedByTheirCause() throws IOException {
     assertThat(rows("status", "state", "count", "example_error", "other_errors").get(0))
         .startsWith("dead 203 handle.camel.yaml:17: O-")

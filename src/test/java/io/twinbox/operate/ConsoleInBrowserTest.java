@@ -199,6 +199,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   private void commit(String outcome) {
     find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
     see("Committed", outcome);
+    assertThat(find(By.cssSelector("[role=dialog]")).getText()).doesNotContain("then replay them");
     press("Close");
   }
 
