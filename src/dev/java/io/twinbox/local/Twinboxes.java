@@ -1,6 +1,7 @@
 package io.twinbox.local;
 
 import io.twinbox.TwinboxApplication;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 
 /** A Twinbox for each folder, all in this process. The first one serves the console for all. */
 final class Twinboxes implements AutoCloseable {
@@ -23,7 +25,6 @@ final class Twinboxes implements AutoCloseable {
           // Nothing costs money here, and there is no old pod to keep.
           Map.entry("twinbox.edition", "0.6"),
           Map.entry("twinbox.consume.check-statements", "false"),
-          Map.entry("twinbox.consume.max-attempts", "3"),
           Map.entry("twinbox.operate.login-required", "false"),
           Map.entry("twinbox.operate.show-payloads", "true"),
           Map.entry("management.endpoint.health.show-details", "always"),
@@ -37,6 +38,8 @@ final class Twinboxes implements AutoCloseable {
           Map.entry("logging.level.io.twinbox", "WARN"),
           Map.entry("logging.level.io.twinbox.reload", "INFO"),
           Map.entry("logging.pattern.console", FolderInLog.PATTERN));
+
+  private static final String MAX_ATTEMPTS = "twinbox.consume.max-attempts";
 
   private final List<ConfigurableApplicationContext> running = new ArrayList<>();
   private final Set<String> dispatched = new HashSet<>();
@@ -59,6 +62,12 @@ final class Twinboxes implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(LOCAL_SETTINGS);
     settings.put("provider.url", backends.provider.url());
     settings.put("camel.main.name", Folders.name(folder.dir()));
+    Environment own = TopicSettings.read(folder.dir(), Map.of());
+    // More attempts would make a developer wait minutes for a dead letter.
+    if (!own.getRequiredProperty(MAX_ATTEMPTS).matches("[12]")) {
+      settings.put(MAX_ATTEMPTS, "3");
+    }
+    reportReplaced(folder, own, settings);
     settings.putAll(arguments);
     settings.putAll(backends.settings());
     settings.put("twinbox.routes", String.join(",", routes));
@@ -79,6 +88,22 @@ final class Twinboxes implements AutoCloseable {
       throw new IllegalArgumentException(folder.dir() + " did not start.", e);
     }
     return routes;
+  }
+
+  private void reportReplaced(Folder folder, Environment own, Map<String, String> settings) {
+    for (String name :
+        List.of(MAX_ATTEMPTS, "twinbox.produce.interval", "twinbox.operate.show-payloads")) {
+      TopicSettings.inFile(own, name)
+          .map(own::resolvePlaceholders)
+          .filter(
+              value ->
+                  !arguments.containsKey(name) && !value.equals(settings.getOrDefault(name, value)))
+          .ifPresent(
+              value ->
+                  out.printf(
+                      "note: %s runs here with %s=%s. To use your own value, add --%2$s=%s%n",
+                      folder.dir(), name, settings.get(name), value));
+    }
   }
 
   private List<String> routes(Folder folder) {

@@ -5,10 +5,13 @@ import static io.twinbox.local.pubsub.PublisherService.answer;
 import com.google.protobuf.Empty;
 import com.google.pubsub.v1.AcknowledgeRequest;
 import com.google.pubsub.v1.ModifyAckDeadlineRequest;
+import com.google.pubsub.v1.PullRequest;
+import com.google.pubsub.v1.PullResponse;
 import com.google.pubsub.v1.StreamingPullRequest;
 import com.google.pubsub.v1.StreamingPullResponse;
 import com.google.pubsub.v1.SubscriberGrpc;
 import com.google.pubsub.v1.Subscription;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -32,6 +35,15 @@ final class SubscriberService extends SubscriberGrpc.SubscriberImplBase {
       StreamObserver<StreamingPullResponse> client) {
     return new StreamingPull(
         topics, faults, (ServerCallStreamObserver<StreamingPullResponse>) client);
+  }
+
+  @Override
+  public void pull(PullRequest request, StreamObserver<PullResponse> client) {
+    client.onError(
+        Status.UNIMPLEMENTED
+            .withDescription(
+                "Twinbox's local Pub/Sub has no Pull. Use StreamingPull, which the subscribers of Google's client libraries use by default.")
+            .asException());
   }
 
   @Override
