@@ -25,6 +25,9 @@ RUN java -XX:ArchiveClassesAtExit=twinbox.jsa -Xlog:cds=error -Xlog:cds+dynamic=
     until grep "Started Twinbox" /tmp/log; do kill -0 $! || { cat /tmp/log; exit 1; }; sleep 1; done; \
     sleep 3; kill $!; wait $!; rm /tmp/log; test -s twinbox.jsa
 
+COPY src/main/bin/twinbox bin/
+ENV PATH=/opt/twinbox/bin:$PATH
+
 # Any uid works. Twinbox writes to /tmp only, which can be a small emptyDir.
 USER 10001:10001
 # To change these Java options, set JDK_JAVA_OPTIONS yourself. JAVA_TOOL_OPTIONS can add options, but not override these.

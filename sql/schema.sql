@@ -1269,7 +1269,7 @@ FROM twinbox_pause AS p;
 
 -- twinbox_pause_name(part text, name text, topic text, consumer text) RETURNS text
 --   Returns the name that an operator means. A misspelled one is an error, because it would pause nothing.
---   Defined in V36.
+--   Defined in V36, V46.
 
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
 --   How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has

@@ -570,9 +570,9 @@ BEGIN
   IF part NOT IN ('consume', 'dispatch', 'produce') THEN
     RAISE EXCEPTION 'The part must be consume, dispatch or produce' USING ERRCODE = 'invalid_parameter_value';
   ELSIF part <> 'consume' AND (own IS NULL OR name <> own) THEN
-    RAISE EXCEPTION '% belongs to a topic. Run this in the topic''s folder, without a name', part USING ERRCODE = 'invalid_parameter_value';
+    RAISE EXCEPTION '% belongs to a topic. Select one with --topic, and leave out --name', part USING ERRCODE = 'invalid_parameter_value';
   ELSIF part = 'consume' AND NOT coalesce(name, own, '') = ANY (known) THEN
-    RAISE EXCEPTION '%. Run this in the consumer''s folder, or add --name with one of these: %',
+    RAISE EXCEPTION '%. Run this in the consumer''s folder, or add --consumer with one of these: %',
       coalesce(name || ' is not known as a consumer of this topic', 'No consumer is selected'), coalesce(nullif(array_to_string(known, ', '), ''), 'none')
       USING ERRCODE = 'invalid_parameter_value';
   END IF;

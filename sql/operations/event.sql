@@ -6,9 +6,10 @@ SELECT wanted.id,
          WHEN s.state = 'waiting' THEN 'rejected by Pub/Sub, will be tried again'
          WHEN s.state = 'due' THEN coalesce('waits for ' || nullif(first.id, s.id) || ' of the same ordering key', 'waits for dispatch to publish it to ' || s.topic_name)
          WHEN s.id IS NOT NULL THEN s.state || CASE WHEN s.created_at IS NULL THEN ', and its payload has been deleted' ELSE '' END
+         WHEN l.id IS NULL AND i.consumer IS NULL AND :topic = '' THEN 'nothing is known of this id. To look up an event key, add --topic, or run search'
          WHEN l.id IS NULL AND i.consumer IS NULL THEN 'nothing is known of this id. If it is an ordering key, run search'
          ELSE 'not in this database'
-       END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, set TOPIC_NAME=' || s.topic_name ELSE '' END AS outbox,
+       END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, use --topic=' || s.topic_name ELSE '' END AS outbox,
        CASE
          WHEN l.state = 'discarded' THEN 'discarded' || CASE l.call_state
            WHEN 'carried out' THEN ', but its call took effect'
@@ -17,12 +18,12 @@ SELECT wanted.id,
          END
          WHEN i.consumer IS NOT NULL THEN 'applied'
          WHEN l.id IS NOT NULL THEN inbox_next_step(l.state, (SELECT state FROM inbox_call WHERE id = l.id), l.replay, l.key)
-         WHEN :consumer = '' THEN 'unknown, because TWINBOX_CONSUMER is not set'
+         WHEN :consumer = '' THEN 'unknown, because no consumer is selected. Add --consumer'
          WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
          WHEN s.id IS NULL THEN 'nothing is known of this id'
          WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Ask for its key (twinbox.consume.key)'
          ELSE 'not received yet'
-       END || CASE WHEN l.consumer <> nullif(:consumer, '') THEN '. To repair it, set TWINBOX_CONSUMER=' || l.consumer ELSE '' END AS inbox,
+       END || CASE WHEN l.consumer <> nullif(:consumer, '') THEN '. To repair it, use --consumer=' || l.consumer ELSE '' END AS inbox,
        s.topic_name AS topic, s.state, s.created_at, s.done_at, s.last_error,
        CASE WHEN l.discarded_at IS NULL THEN i.created_at END AS applied_at, l.discarded_at,
        l.id AS dead_letter, l.last_error AS consumer_error,

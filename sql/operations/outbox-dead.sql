@@ -1,5 +1,5 @@
 -- Lists the topic's dead events, oldest first. Pub/Sub rejected them too many times; they wait to be replayed or discarded.
--- If TOPIC_NAME is not set, it lists those of every topic.
+-- If no topic is selected, it lists those of every topic.
 -- @error_like=  Only events whose last error contains this text
 -- @limit=100    At most this many
 SELECT id, topic, attempts, last_error, ordering_key, created_at, count(*) OVER () AS rows_without_limit

@@ -3,6 +3,6 @@
 SELECT event_key, reason, last_seen_at, count(*) OVER () AS rows_without_limit
 FROM produce_reject
 WHERE topic_name = :topic
-  AND source = :source
+  AND :source IN (source, '')
 ORDER BY last_seen_at DESC
 LIMIT :limit

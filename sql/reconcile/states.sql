@@ -2,7 +2,7 @@
 SELECT *
 FROM (VALUES
   (1, 'applied', 'final', NULL),
-  (2, 'published', 'final', 'The inbox was not checked, because TWINBOX_CONSUMER is not set.'),
+  (2, 'published', 'final', 'The inbox was not checked, because no consumer is selected.'),
   (3, 'discarded', 'final', NULL),
   (3, 'discarded after a call', 'final', 'Their call took effect, or may have. inbox-discarded lists them.'),
   (3, 'before the start', 'final', 'These rows are from before twinbox.produce.from. Do not backfill them if an old system has handled them, or they were sent under an earlier name.'),

@@ -2,8 +2,8 @@
 SELECT coalesce(
   (SELECT CASE
             WHEN part <> :side THEN format('it is a group in the %s. failures says which repairs apply', part)
-            WHEN part = 'inbox' THEN format('it belongs to the consumer %1$s. To repair it, set TWINBOX_CONSUMER=%1$s', name)
-            ELSE format('it belongs to the topic %1$s. To repair it, set TOPIC_NAME=%1$s', name)
+            WHEN part = 'inbox' THEN format('it belongs to the consumer %1$s. To repair it, use --consumer=%1$s', name)
+            ELSE format('it belongs to the topic %1$s. To repair it, use --topic=%1$s', name)
           END
    FROM twinbox_failure
    WHERE group_id = :ids

@@ -32,18 +32,11 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebDriverException;
 
-/** Follows docs/tutorial.md in a shell, with the packaged twinbox-dev.jar. */
+/** Follows docs/tutorial.md in a shell, with the archive's files. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 class TutorialIT {
-
-  /** The alias. */
-  private static final String TWINBOX =
-      """
-      #!/bin/sh
-      exec "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$JAR" "$@"
-      """;
 
   private record Shell(Process process, Path log) {
     String output() throws IOException {
@@ -57,11 +50,9 @@ class TutorialIT {
   private boolean isFinished;
 
   @BeforeAll
-  void defineTheAlias(@TempDir Path temporary) throws IOException {
+  void startInAnEmptyFolder(@TempDir Path temporary) {
     home = temporary;
     folder = temporary;
-    assertThat(Files.writeString(home.resolve("twinbox"), TWINBOX).toFile().setExecutable(true))
-        .isTrue();
   }
 
   @AfterAll
@@ -167,9 +158,10 @@ class TutorialIT {
         .environment()
         .putAll(
             Map.of(
-                "PATH", home + ":" + System.getenv("PATH"),
-                "JAVA", Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "JAR", Path.of("target/twinbox-dev.jar").toAbsolutePath().toString(),
+                "PATH",
+                    Path.of("target/twinbox/bin").toAbsolutePath() + ":" + System.getenv("PATH"),
+                "JAVA_HOME", System.getProperty("java.home"),
+                "HOME", home.toString(),
                 // Keeps the developer's own Google credentials out.
                 "CLOUDSDK_CONFIG", home.toString()));
     return new Shell(shell.start(), log);

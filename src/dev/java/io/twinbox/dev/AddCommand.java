@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -18,7 +19,11 @@ final class AddCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "It is created if it is new")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "TOPIC",
+      description = "It is created if it is new")
   private String topic;
 
   @Parameters(
@@ -27,6 +32,12 @@ final class AddCommand implements Callable<Integer> {
       paramLabel = "CONSUMER",
       description = "A new consumer of it")
   private String consumer;
+
+  @Option(names = "--topic", paramLabel = "NAME", description = "Instead of TOPIC")
+  private String topicOption;
+
+  @Option(names = "--consumer", paramLabel = "NAME", description = "Instead of CONSUMER")
+  private String consumerOption;
 
   @Option(names = "--query", description = "Read the topic's events from BigQuery")
   private boolean query;
@@ -40,6 +51,13 @@ final class AddCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if ((topic == null) == (topicOption == null) || (consumer != null && consumerOption != null)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Give either TOPIC and CONSUMER, or --topic and --consumer. The consumer is optional");
+    }
+    topic = topic == null ? topicOption : topic;
+    consumer = consumer == null ? consumerOption : consumer;
     Templates templates = new Templates(project, topic, consumer, spec.commandLine().getOut());
     if (!Files.isDirectory(project.resolve("topics"))) {
       throw new IllegalArgumentException(

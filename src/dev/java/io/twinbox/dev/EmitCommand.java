@@ -1,6 +1,7 @@
 package io.twinbox.dev;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.command.cli.Selector;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -8,10 +9,12 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -24,10 +27,14 @@ final class EmitCommand implements Callable<Integer> {
 
   @Mixin private RunningProject project;
 
-  @Parameters(index = "0", paramLabel = "TOPIC")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "TOPIC",
+      description = "Leave it out if you give --topic")
   private String topic;
 
-  @Parameters(index = "1", paramLabel = "PAYLOAD", description = "Usually JSON")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "PAYLOAD", description = "Usually JSON")
   private String payload;
 
   @Option(names = "--attribute", paramLabel = "NAME=VALUE", description = "Can be repeated")
@@ -41,8 +48,22 @@ final class EmitCommand implements Callable<Integer> {
       description = "The same key gives the same event, with the same id")
   private String eventKey;
 
+  private final Environment environment;
+
+  EmitCommand(Environment environment) {
+    this.environment = environment;
+  }
+
   @Override
   public Integer call() throws SQLException {
+    if (Selector.options(environment) != null) {
+      // The only argument is then the payload.
+      payload = payload == null ? topic : null;
+      topic = environment.getRequiredProperty("topic.name");
+    }
+    if (payload == null) {
+      throw new ParameterException(spec.commandLine(), "Give one topic and one payload");
+    }
     try (Connection database = project.connect();
         PreparedStatement put =
             database.prepareStatement("SELECT outbox_put(?, ?, CAST(? AS jsonb), ?, ?)")) {

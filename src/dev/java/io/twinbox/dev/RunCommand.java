@@ -1,6 +1,8 @@
 package io.twinbox.dev;
 
 import io.twinbox.command.cli.DevServer;
+import io.twinbox.command.cli.Selector;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.local.Backends;
 import io.twinbox.local.ProjectRun;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,8 +45,17 @@ final class RunCommand implements Callable<Integer>, ProjectRun.Guide {
 
   @Unmatched private List<String> others = new ArrayList<>();
 
+  private final Environment environment;
+
+  RunCommand(Environment environment) {
+    this.environment = environment;
+  }
+
   @Override
   public Integer call() throws InterruptedException {
+    if (Selector.options(environment) != null) {
+      folders = List.of(TopicSettings.folder(environment));
+    }
     Map<String, String> settings = new LinkedHashMap<>();
     for (String argument : others) {
       if (!argument.matches("(?s)--[\\w-]+\\.[^=]+=.*")) {

@@ -14,12 +14,12 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.rows.SourceTables;
 import io.twinbox.local.schema.ThrowawayDatabase;
 import io.twinbox.local.schema.ThrowawayServer;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.springframework.core.env.Environment;
 
 /**
  * twinbox-dev.jar: twinbox.jar, with the backends that a project needs on a developer's machine.
@@ -33,7 +33,7 @@ public final class TwinboxDev implements LocalBackends {
     if (arguments.length == 0 && System.getenv("TWINBOX_ROUTES") == null) {
       main(new String[] {"--help"});
     } else if (Commands.isFor(arguments)) {
-      if (arguments[0].matches("check|test")) {
+      if (Shell.LAUNCHER == null && arguments[0].matches("check|test")) {
         new Thread(QuickCompiler::use, "compiler").start();
       }
       System.exit(Commands.run(TwinboxApplication::run, new TwinboxDev(), arguments));
@@ -44,12 +44,7 @@ public final class TwinboxDev implements LocalBackends {
 
   /** How to run a command of this jar from any folder. */
   static String command(String name) {
-    String jar = System.getProperty("java.class.path");
-    jar =
-        jar.contains(File.pathSeparator)
-            ? "twinbox-dev.jar"
-            : Path.of(jar).toAbsolutePath().normalize().toString();
-    return "java -jar %s %s".formatted(Shell.quote(jar), name);
+    return Shell.anywhere() + " " + name;
   }
 
   @Override
@@ -64,15 +59,15 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   @Override
-  public List<Object> commands() {
+  public List<Object> commands(Environment settings) {
     return List.of(
         new InitCommand(),
         new AddCommand(),
         new AddEnvironmentCommand(),
         new UpdateCommand(),
         new GrantCommand(),
-        new RunCommand(),
-        new EmitCommand(),
+        new RunCommand(settings),
+        new EmitCommand(settings),
         new SqlCommand(),
         new RewindCommand());
   }

@@ -1,9 +1,11 @@
 package io.twinbox.command;
 
 import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Help;
 import io.twinbox.command.cli.Input;
 import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.command.cli.LocalRunSettings;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.command.recover.CallSettleCommand;
 import io.twinbox.command.recover.HistoryCommand;
 import io.twinbox.command.recover.InboxRestoreCommand;
@@ -22,13 +24,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingInitializationContext;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,24 +43,12 @@ import picocli.CommandLine.ScopeType;
  * The command line: {@code java -jar twinbox.jar NAME}. Commands have the settings that a process
  * has: environment variables and the topic's {@code topic.properties}.
  */
-@Command(
-    name = "twinbox",
-    description = "Without a command, runs the route sets that TWINBOX_ROUTES names.",
-    exitCodeListHeading = "Exit codes:%n",
-    exitCodeList = {
-      "0:success",
-      "1:failure, or something needs repair",
-      "2:invalid command, option or value",
-      "3:database unreachable",
-      "4:no verdict: not final, or nothing was compared"
-    })
+@Command(name = "twinbox")
 public final class Commands {
-
-  private static final String LOOPBACK = "//127.0.0.1:";
 
   /** A topic may have had an operation of this name before the command existed. */
   private static final Set<String> NEWER_THAN_OPERATIONS =
-      Set.of("call-settle", "grant", "restore", "rewind");
+      Set.of("call-settle", "completion", "grant", "help", "restore", "rewind");
 
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
@@ -78,7 +68,11 @@ public final class Commands {
 
   /** Whether the arguments name a command. Settings alone, such as {@code --a.b=c}, do not. */
   public static boolean isFor(String... arguments) {
-    return arguments.length > 0 && !arguments[0].matches("--[^=]+=.*");
+    return Stream.of(arguments)
+        .dropWhile(argument -> argument.matches("--(topic|consumer)=.*"))
+        .findFirst()
+        .map(argument -> !argument.matches("--[^=]+=.*"))
+        .orElse(arguments.length > 0 && Shell.LAUNCHER != null);
   }
 
   /**
@@ -90,10 +84,6 @@ public final class Commands {
   public static int run(Consumer<String[]> application, LocalBackends local, String... arguments) {
     StandardEnvironment environment = new StandardEnvironment();
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
-    if (local != null
-        && environment.getProperty("spring.datasource.url", LOOPBACK).contains(LOOPBACK)) {
-      environment.getPropertySources().addLast(new MapPropertySource("local", local.defaults()));
-    }
     ConfigurationPropertySources.attach(environment);
     // The output is the result. Errors are reported in one line.
     LoggingSystem logging = LoggingSystem.get(Commands.class.getClassLoader());
@@ -116,7 +106,7 @@ public final class Commands {
     String version = Commands.class.getPackage().getImplementationVersion();
     line.getCommandSpec().version("Twinbox " + (version == null ? "(not packaged)" : version));
     if (local != null) {
-      local.commands().forEach(line::addSubcommand);
+      local.commands(environment).forEach(line::addSubcommand);
     }
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
@@ -128,6 +118,8 @@ public final class Commands {
     line.addSubcommand(new CallSettleCommand(environment));
     line.addSubcommand(new InboxRestoreCommand(environment, Table::print));
     line.addSubcommand(new HistoryCommand(environment, run));
+    line.addSubcommand(new Help());
+    line.addSubcommand(new CompletionCommand());
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
       if (NEWER_THAN_OPERATIONS.contains(file.name())) {
         line.getCommandSpec().removeSubcommand(file.name());
@@ -140,23 +132,30 @@ public final class Commands {
     for (CommandLine command : line.getSubcommands().values()) {
       command.getCommandSpec().preprocessor(Input::useKnownOptions);
     }
+    Help.addTo(line);
+    SelectedRun selected =
+        new SelectedRun(line, environment, run, settings -> line(settings, application, local));
     line.registerConverter(Instant.class, Input::time);
-    line.setParameterExceptionHandler(Input::explain);
+    line.setParameterExceptionHandler(
+        (mistake, arguments) -> selected.retry(mistake).orElseGet(() -> Input.explain(mistake)));
     line.setExecutionStrategy(
         parsed -> {
           run.find(parsed.subcommand());
-          return execute(parsed, environment);
+          return selected.run().orElseGet(() -> execute(parsed, environment));
         });
     line.setExecutionExceptionHandler(
-        (thrown, command, parsed) -> {
-          Throwable failure = FirstVersion.explain(thrown, new Databases(environment)::primary);
-          DatabaseFailure connection = DatabaseFailure.of(failure, environment);
-          command
-              .getErr()
-              .println(connection.advice() == null ? SqlOperations.message(failure) : connection);
-          return exitCode(failure);
-        });
+        (thrown, command, parsed) -> explain(thrown, command, environment));
     return line;
+  }
+
+  /** Prints why a command has failed, and returns its exit code. */
+  static int explain(Exception thrown, CommandLine command, Environment environment) {
+    Throwable failure = FirstVersion.explain(thrown, new Databases(environment)::primary);
+    DatabaseFailure connection = DatabaseFailure.of(failure, environment);
+    command
+        .getErr()
+        .println(connection.advice() == null ? SqlOperations.message(failure) : connection);
+    return exitCode(failure);
   }
 
   /** With settings that are not what they seem, a command would repair other events than meant. */

@@ -11,13 +11,13 @@ import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
@@ -147,10 +147,14 @@ final class OperationCommand implements Callable<Integer> {
       requireClearChoice(target, neverRan, databases);
     }
     SqlOperations operations = new SqlOperations(database, environment);
+    Scope scope = new Scope(file, environment);
     Result result =
-        side == null && databases.hasSeparateInbox()
-            ? lookInBoth(databases, arguments)
-            : operations.run(file, arguments, WHO, commit);
+        scope.run(
+            databases,
+            settings ->
+                side == null && databases.hasSeparateInbox()
+                    ? lookInBoth(databases, arguments, settings)
+                    : new SqlOperations(database, settings).run(file, arguments, WHO, commit));
     boolean underWay = commit && isAwaitable() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;
     boolean json = given.hasMatchedOption("--json");
@@ -181,13 +185,14 @@ final class OperationCommand implements Callable<Integer> {
           "These are %,d of %,d. --limit=%d shows all.%n",
           result.rows().size(), result.total(), result.total());
     }
+    Optional.ofNullable(scope.note(result, arguments)).ifPresent(err::println);
     if (result.changed() && !commit) {
       err.println("This was a dry run. Add --yes to commit.");
     }
     if (underWay && (seconds == null || has(outcome, "pending"))) {
       err.printf(
           "To see what becomes of them, run: %s outcome --repair=%d%s%n",
-          Shell.program(TopicSettings.folder(environment), Path.of(".")),
+          Shell.program(environment),
           result.repair().number(),
           databases.hasSeparateInbox() ? " --database=" + side : "");
     }
@@ -236,7 +241,8 @@ final class OperationCommand implements Callable<Integer> {
   }
 
   /** Returns the rows of both databases, each with the name of its own. */
-  private Result lookInBoth(Databases databases, Map<String, String> arguments)
+  private Result lookInBoth(
+      Databases databases, Map<String, String> arguments, Environment environment)
       throws SQLException {
     List<Map<String, Object>> rows = new ArrayList<>();
     long total = 0;
@@ -264,6 +270,12 @@ final class OperationCommand implements Callable<Integer> {
 
   private void print(Result result) {
     PrintWriter err = spec.commandLine().getErr();
+    // --json keeps the variable, which scripts pass to env.
+    for (Map<String, Object> row : result.rows()) {
+      if (row.get("repair_with") instanceof String variable) {
+        row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
+      }
+    }
     List<String> omitted =
         Table.print(spec.commandLine().getOut(), result.rows(), result.total() != null);
     result.notes().forEach(err::println);

@@ -2,7 +2,6 @@ package io.twinbox.command;
 
 import io.twinbox.command.Reconciliation.State;
 import io.twinbox.command.cli.Databases;
-import io.twinbox.command.cli.Shell;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Settlement;
 import io.twinbox.command.reconcile.TotalsFiles;
@@ -56,13 +55,13 @@ final class ReconciledFolder implements AutoCloseable {
   private Instant openSince = Instant.MIN;
 
   /**
-   * @param ownFolder the folder that a command would use if it were run as reconcile was
+   * @param program how the commands that repair this folder begin
    * @param mayLackOutbox whether an outbox without the topic means that it is in another database
    */
-  ReconciledFolder(Path dir, Path ownFolder, boolean mayLackOutbox, Consumer<String> progress) {
+  ReconciledFolder(Path dir, String program, boolean mayLackOutbox, Consumer<String> progress) {
     this.mayLackOutbox = mayLackOutbox;
     this.dir = dir;
-    this.program = Shell.program(dir, ownFolder);
+    this.program = program;
     this.progress = progress;
   }
 

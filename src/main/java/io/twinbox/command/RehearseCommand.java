@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
     name = "rehearse",
     description = {
       "Runs an edited handler on the last events that really happened, and lists what it does"
-          + " differently from the one in TWINBOX_TOPIC_DIR.",
+          + " differently from the handler that --consumer or TWINBOX_TOPIC_DIR selects.",
       "Each effect is rolled back at once."
     },
     footer =

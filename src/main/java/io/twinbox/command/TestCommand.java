@@ -6,6 +6,7 @@ import io.twinbox.command.cli.FolderArguments;
 import io.twinbox.command.cli.FolderFailure;
 import io.twinbox.command.cli.LocalBackends;
 import io.twinbox.command.cli.Remarks;
+import io.twinbox.command.cli.Shell;
 import io.twinbox.command.test.GivenRows;
 import io.twinbox.command.test.JUnitReport;
 import io.twinbox.command.test.RealEvent;
@@ -47,7 +48,7 @@ final class TestCommand implements Callable<Integer> {
 
   private static final String SKIPPED =
       "%s. To run the skipped tests in BigQuery itself, which reads no table:%n"
-          + "  GOOGLE_CLOUD_PROJECT=my-project twinbox test --bigquery %s";
+          + "  GOOGLE_CLOUD_PROJECT=my-project %s test --bigquery %s";
 
   private final Environment environment;
   private final LocalBackends local;
@@ -152,7 +153,9 @@ final class TestCommand implements Callable<Integer> {
           .map(Result::skipped)
           .filter(Objects::nonNull)
           .distinct()
-          .forEach(reason -> remarks.note(SKIPPED.formatted(reason, folder)));
+          .forEach(
+              reason ->
+                  remarks.note(SKIPPED.formatted(reason, Shell.program(), Shell.quote(folder))));
       if (!results.isEmpty() && results.stream().allMatch(result -> result.skipped() != null)) {
         remarks.warn(
             new Finding(

@@ -3,14 +3,18 @@ package io.twinbox.config;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.camel.spi.PropertiesSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /** A folder's settings, as a source for the placeholders of routes that are checked or tested. */
@@ -31,6 +35,40 @@ public record TopicSettings(Environment environment) implements PropertiesSource
     return environment;
   }
 
+  /**
+   * Reads the files of these settings again, for another twinbox.topic-dir.
+   *
+   * @param others override all settings
+   * @param without the names of sources that belong to the first folder
+   */
+  public static Environment readAgain(
+      Environment settings, Map<String, Object> others, Set<String> without) {
+    MutablePropertySources sources = new MutablePropertySources();
+    sources.addFirst(new MapPropertySource("selected", others));
+    ((ConfigurableEnvironment) settings)
+        .getPropertySources().stream()
+            .filter(source -> !isFile(source) && !without.contains(source.getName()))
+            .filter(
+                source ->
+                    !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+            .forEach(sources::addLast);
+    ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
+    ConfigDataEnvironmentPostProcessor.applyTo(environment);
+    ConfigurationPropertySources.attach(environment);
+    return environment;
+  }
+
+  private static boolean isFile(PropertySource<?> source) {
+    return source.getName().startsWith("Config ");
+  }
+
+  /** Returns the value that a setting would have if no variable overrode it, unless it is empty. */
+  public static Optional<String> inFiles(Environment settings, String name) {
+    return find(settings, name, TopicSettings::isFile)
+        .map(settings::resolvePlaceholders)
+        .filter(value -> !value.isEmpty());
+  }
+
   /** Returns these settings, with some that override them. */
   public static Environment with(Environment settings, Map<String, Object> others) {
     MutablePropertySources sources =
@@ -46,9 +84,14 @@ public record TopicSettings(Environment environment) implements PropertiesSource
 
   /** Returns a value of topic.properties, even if the environment overrides it. */
   public static Optional<String> inFile(Environment settings, String name) {
+    return find(settings, name, source -> source.getName().contains(PropertiesFileCheck.FILE));
+  }
+
+  private static Optional<String> find(
+      Environment settings, String name, Predicate<PropertySource<?>> where) {
     return ((ConfigurableEnvironment) settings)
         .getPropertySources().stream()
-            .filter(source -> source.getName().contains(PropertiesFileCheck.FILE))
+            .filter(where)
             .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
             .map(Object::toString)
             .findFirst();

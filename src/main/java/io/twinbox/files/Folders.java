@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -194,6 +195,17 @@ public final class Folders {
     } catch (IOException e) {
       return absolute(path);
     }
+  }
+
+  public static boolean isSame(Path one, Path other) {
+    return real(one).equals(real(other));
+  }
+
+  /** Returns the top of the Git repository that this folder is in. */
+  public static Optional<Path> repository(Path dir) {
+    return Stream.iterate(absolute(dir), Objects::nonNull, Path::getParent)
+        .filter(folder -> Files.exists(folder.resolve(".git")))
+        .findFirst();
   }
 
   public static String name(Path path) {

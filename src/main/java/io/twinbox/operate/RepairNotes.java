@@ -74,7 +74,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     String subject = repair.matches("(inbox|call|reconcile)-.*") ? "consumer" : "topic";
     return "".equals(parameters.getValue(subject))
         ? note(
-            "No %1$s is selected, so nothing was repaired. Run this in the %1$s's folder, or set TWINBOX_TOPIC_DIR to it."
+            "No %1$s is selected, so nothing was repaired. Add --%1$s=NAME, or run this in the %1$s's folder."
                 .formatted(subject),
             true)
         : note(

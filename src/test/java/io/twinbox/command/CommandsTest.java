@@ -181,7 +181,7 @@ class CommandsTest extends CommandTestBase {
     for (String[] repair :
         new String[][] {
           {"call-answer --answer=a --id=1", "1", ""},
-          {"call-answer --answer=a --id=5", "0", "set TWINBOX_CONSUMER=charges."},
+          {"call-answer --answer=a --id=5", "0", "use --consumer=charges."},
           {"call-answer --answer=a --id=3", "1", ""},
           {
             "call-never-made --ids=2,3",
@@ -191,9 +191,7 @@ class CommandsTest extends CommandTestBase {
           {"call-repeat", "1", "Skipped 2: dead letter whose call may have taken effect. Look at"},
           {"inbox-replay", "3", "Skipped 4: dead letter without a key. Run inbox-assign-key"},
           {
-            "inbox-replay --ids=1,5",
-            "1",
-            "or inbox-discard. To repair it, set TWINBOX_CONSUMER=charges."
+            "inbox-replay --ids=1,5", "1", "or inbox-discard. To repair it, use --consumer=charges."
           },
           {"inbox-replay --error-like=x", "0", none},
           {"inbox-assign-key --key=applied", "0", "if its event is applied, inbox-discard."},

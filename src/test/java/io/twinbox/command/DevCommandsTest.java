@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
@@ -77,8 +78,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Override
-  public List<Object> commands() {
-    return new TwinboxDev().commands();
+  public List<Object> commands(Environment settings) {
+    return new TwinboxDev().commands(settings);
   }
 
   @Override
@@ -174,9 +175,21 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
+  void eachProjectInARepositoryGetsAJobAtItsTop() throws IOException {
+    Files.createDirectory(project.resolve(".git"));
+    for (String name : List.of("billing", "shop")) {
+      run(0, "init DIR/services/" + name);
+      assertThat(project.resolve(".github/workflows/twinbox-services-%s.yaml".formatted(name)))
+          .content()
+          .contains("working-directory: './services/%s'".formatted(name));
+      assertThat(project.resolve("services/" + name + "/.github")).doesNotExist();
+    }
+  }
+
+  @Test
   void whatInitAndAddWriteAndOurOwnProjectsPassTheJobThatInitWrites() throws IOException {
     initWithQuery();
-    run(0, "add stock audit --project DIR");
+    run(0, "add --topic stock --consumer audit --project DIR");
     assertThat(project.resolve(".github/workflows/twinbox.yaml"))
         .content()
         .contains("check topics --strict", "test topics --strict");
@@ -411,7 +424,7 @@ class DevCommandsTest implements LocalBackends {
     assertThat(run(0, "check --strict DIR"))
         .containsPattern("note: orders/query.sql:7:.*lacks the function tools.clean, so the query");
     assertThat(run(0, "test --strict --junit DIR/report.xml DIR"))
-        .contains("SKIP    Needs BigQuery", "twinbox test --bigquery orders/ledger")
+        .contains("SKIP    Needs BigQuery", "twinbox.jar test --bigquery orders/ledger")
         .endsWith("\n2 passed, 3 skipped\n");
     assertThat(project.resolve("report.xml"))
         .content()

@@ -314,10 +314,10 @@ class EraseTest extends CommandTestBase {
             "skipped: belongs to the consumer refunds-ledger",
             "1 skipped: no stored message of the consumer 'ledger'");
     assertThat(commit("outbox-discard --ids=" + event)).isOne();
-    assertThat(err.toString()).contains("Skipped " + event, "TOPIC_NAME=refunds");
+    assertThat(err.toString()).contains("Skipped " + event, "--topic=refunds");
     for (String repair : List.of("inbox-discard --ids=1", "inbox-assign-key --ids=2 --key=a")) {
       assertThat(commit(repair)).isOne();
-      assertThat(err.toString()).contains("Skipped", "TWINBOX_CONSUMER=refunds-ledger");
+      assertThat(err.toString()).contains("Skipped", "--consumer=refunds-ledger");
     }
 
     assertThat(count("twinbox_audit")).isZero();

@@ -248,7 +248,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
 
     Files.delete(topicDir.resolve("handle.camel.yaml"));
     assertThat(run((command + " --with-outbox").split(" "))).isEqualTo(2);
-    assertThat(err.toString()).contains("TWINBOX_TOPIC_DIR");
+    assertThat(err.toString()).contains("--consumer");
   }
 
   @ParameterizedTest

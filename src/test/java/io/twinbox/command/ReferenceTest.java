@@ -28,7 +28,7 @@ class ReferenceTest {
           "twinbox.outcome",
           "twinbox.outbox_id",
           "TWINBOX_DEV_SERVER",
-          "TWINBOX_JAR_URL",
+          "TWINBOX_URL",
           "TWINBOX_VERSION");
 
   private static final String FIRST_COLUMN = "(?m)^\\| \\[?`([^`]+)`";

@@ -168,7 +168,7 @@ class RepairTargetTest extends CommandTestBase {
     String replay = "inbox-replay --ids=" + rows("failures", "group").get(1);
 
     assertThat(commit(replay)).isOne();
-    assertThat(err.toString()).contains("set TWINBOX_CONSUMER=mail");
+    assertThat(err.toString()).contains("use --consumer=mail");
 
     // As in the topic's folder, or the project's.
     settings.put("twinbox.consumer", "");
@@ -195,11 +195,17 @@ class RepairTargetTest extends CommandTestBase {
 
     assertThat(run("reconcile", topicDir.resolve("topics").toString())).isOne();
 
-    String command = "inbox-replay --reason=reconcile --ids=1";
+    String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=1";
+    assertThat(out.toString()).contains(" java -jar twinbox.jar %s\n".formatted(command));
+
+    // Outside the project, the name would not lead to the folder's settings.
+    settings.put("twinbox.topic-dir", topicDir.getRoot().toString());
+    run("reconcile", folder.toString());
     assertThat(out.toString())
         .contains(
-            "env TWINBOX_TOPIC_DIR='%s' java -jar twinbox.jar %s\n".formatted(folder, command));
-    settings.put("twinbox.topic-dir", folder.toString());
+            "env TWINBOX_TOPIC_DIR='%s' java -jar twinbox.jar inbox-replay".formatted(folder));
+
+    settings.put("twinbox.topic-dir", topicDir.toString());
     assertThat(run((command + " --yes").split(" "))).isZero();
     assertThat(inbox.queryForObject("SELECT replay FROM inbox_dead", Boolean.class)).isTrue();
   }

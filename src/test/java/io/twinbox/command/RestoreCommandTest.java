@@ -34,7 +34,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     assertThat(metric("hold", "age_seconds")).doesNotContain("0");
 
     assertThat(repair("restore"))
-        .contains("The hold has ended", "TWINBOX_CONSUMER=charges", "reconcile --from=");
+        .contains("The hold has ended", "--consumer=charges", "reconcile --from=");
     assertThat(repair("restore")).contains("nothing to do", "call-settle");
     assertThat(metric("hold", "age_seconds")).containsExactly("0");
     assertThat(calls()).containsExactly("lost recent");
@@ -159,7 +159,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
 
     assertThat(repair("restore"))
-        .contains("env TWINBOX_RECONCILE_INBOX_URL= TWINBOX_CONSUMER=charges");
+        .contains("env TWINBOX_RECONCILE_INBOX_URL= java -jar twinbox.jar --consumer=charges");
   }
 
   @Test

@@ -41,7 +41,7 @@ class RestoreTest extends RestoreTestBase {
       emit(2);
       emit(3);
       emit(4);
-      assertThat(repair("restore")).contains("15 dead letters", "TWINBOX_CONSUMER=mail");
+      assertThat(repair("restore")).contains("15 dead letters", "--consumer=mail");
       repair("call-settle --others=make " + exportCharges());
       assertOnceAndInOrder(4);
 
@@ -170,7 +170,8 @@ class RestoreTest extends RestoreTestBase {
     startConsume();
 
     assertThat(repair("restore")).contains("It is left paused", "inbox-history");
-    Matcher printed = Pattern.compile("twinbox.jar (inbox-restore .*)").matcher(out.toString());
+    Matcher printed =
+        Pattern.compile("twinbox.jar (--consumer=\\S+ inbox-restore .*)").matcher(out.toString());
     assertThat(printed.find()).isTrue();
     repair("pause --wait");
     if (repeatsHistory) {

@@ -74,7 +74,7 @@ final class Operator {
         where.name,
         hadEffect ? "" : result.exitCode() == 0 ? " It changes nothing." : " It fails: " + error);
     if (hadEffect) {
-      world.story.count(shown.replaceFirst("^env \\S+ ", "").split(" ")[0]);
+      world.story.count(shown.replaceFirst("^(env \\S+ )?(--\\S+ )?", "").split(" ")[0]);
     }
     return result;
   }

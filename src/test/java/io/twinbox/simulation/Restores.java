@@ -186,7 +186,7 @@ final class Restores {
     Pod consumer = world.consumer(commands.group(1));
     consumer.heartbeat();
     // Commands that name their consumer work in any folder.
-    Pod where = commands.group(2).contains("TWINBOX_CONSUMER=") ? machines.ledger : consumer;
+    Pod where = commands.group(2).contains("--consumer=") ? machines.ledger : consumer;
     operator.run(where, commands.group(2));
     changes.discardAgain(consumer);
     operator.run(where, commands.group(3));

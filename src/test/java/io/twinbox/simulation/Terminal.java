@@ -84,7 +84,7 @@ final class Terminal {
     if (words.get(0).equals("java")) {
       words.subList(0, 3).clear();
     }
-    CommandLine line = line(variables, words.get(0));
+    CommandLine line = line(variables, words.get(words.get(0).startsWith("--") ? 1 : 0));
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     line.setOut(new PrintWriter(out, true));

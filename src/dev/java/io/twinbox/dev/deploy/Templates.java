@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 
@@ -29,7 +30,7 @@ public record Templates(
     Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
 
   private static final Pattern TOKEN =
-      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL)%");
+      Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER)%");
 
   /** With it, an editor completes and checks routes. */
   private static final String SCHEMA =
@@ -69,8 +70,25 @@ public record Templates(
         Files.exists(project.resolve("README.md"))
             ? project.resolve("topics/README.md")
             : project.resolve("README.md"));
-    write("ci.yaml", project.resolve(".github/workflows/twinbox.yaml"));
+    // GitHub runs only the workflows at the top of a repository, which may have several projects.
+    Path top = Folders.absolute(project).relativize(repository());
+    String suffix = pathInRepository().substring(1).replaceAll("[^\\p{L}\\d]+", "-");
+    write(
+        "ci.yaml",
+        project
+            .resolve(top)
+            .resolve(".github/workflows/twinbox%s.yaml".formatted(suffix))
+            .normalize());
     write("vscode.json", project.resolve(".vscode/settings.json"));
+  }
+
+  private Path repository() {
+    return Folders.repository(project).orElse(Folders.absolute(project));
+  }
+
+  /** Such as ./services/events, or just a dot. */
+  private String pathInRepository() {
+    return Path.of(".").resolve(repository().relativize(Folders.absolute(project))).toString();
   }
 
   public void writeTopic() throws IOException {
@@ -144,13 +162,16 @@ public record Templates(
         Map.ofEntries(
             entry("SCHEMA", SCHEMA),
             entry("URL", SettingNames.variable(topic + "." + consumer + ".provider.url")),
+            entry("FOLDER", pathInRepository().replace("'", "''")),
             entry("TOPIC", topic),
             entry("CONSUMER", String.valueOf(consumer)),
             entry("SOURCE", "shop." + sqlName(topic)),
             entry("TABLE", sqlName(consumer + "_" + topic)),
             entry("NAME", prefix(topic + "-" + consumer)),
             entry("DEPLOY", Folders.name(new SharedFiles(project).deployDir())));
-    return TOKEN.matcher(text).replaceAll(token -> values.get(token.group(1)));
+    return TOKEN
+        .matcher(text)
+        .replaceAll(token -> Matcher.quoteReplacement(values.get(token.group(1))));
   }
 
   /** Begins the names of a consumer's workloads and accounts. */

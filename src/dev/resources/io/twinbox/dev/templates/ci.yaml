@@ -1,4 +1,4 @@
-# Checks and tests every topic. Put twinbox-dev.jar where this job can download it, and set the repository's variable TWINBOX_JAR_URL.
+# Checks and tests every topic. Set the repository's variable TWINBOX_URL to the address of twinbox-VERSION.tar.gz.
 name: Twinbox
 on: [push, pull_request]
 permissions:
@@ -6,18 +6,25 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
+    defaults:
+      run:
+        shell: bash
+        working-directory: '%FOLDER%'
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 21
-      - name: Download Twinbox
+      - name: Install Twinbox
         env:
-          TWINBOX_JAR_URL: ${{ vars.TWINBOX_JAR_URL }}
-        run: curl --fail --location --output "$RUNNER_TEMP/twinbox-dev.jar" "${TWINBOX_JAR_URL:?Set this variable of the repository}"
-      - run: java -jar "$RUNNER_TEMP/twinbox-dev.jar" check topics --strict
-      - run: java -jar "$RUNNER_TEMP/twinbox-dev.jar" test topics --strict --junit "$RUNNER_TEMP/twinbox-tests.xml"
+          TWINBOX_URL: ${{ vars.TWINBOX_URL }}
+        run: |
+          mkdir "$RUNNER_TEMP/twinbox"
+          curl --fail --location "${TWINBOX_URL:?Set this variable of the repository}" | tar -xz --strip-components=1 -C "$RUNNER_TEMP/twinbox"
+          echo "$RUNNER_TEMP/twinbox/bin" >>"$GITHUB_PATH"
+      - run: twinbox check topics --strict
+      - run: twinbox test topics --strict --junit "$RUNNER_TEMP/twinbox-tests.xml"
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:

@@ -80,7 +80,7 @@ public final class Input {
   }
 
   /** Prints the mistake and the remedy, and returns the exit code. */
-  public static int explain(ParameterException mistake, String... arguments) {
+  public static int explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
     String problem = mistake.getMessage();
     String remedy = "See %s --help.".formatted(command.getCommandSpec().qualifiedName());

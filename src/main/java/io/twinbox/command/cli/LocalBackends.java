@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.springframework.core.env.Environment;
 
 /** What twinbox-dev.jar adds to the command line. Each backend starts when it is first needed. */
 public interface LocalBackends {
@@ -42,7 +43,7 @@ public interface LocalBackends {
   default void checkEnvironments(
       List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {}
 
-  List<Object> commands();
+  List<Object> commands(Environment settings);
 
   /**
    * Returns the JDBC URL of the local run of a folder's project.

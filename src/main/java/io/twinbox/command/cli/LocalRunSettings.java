@@ -2,10 +2,12 @@ package io.twinbox.command.cli;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.UnreachableException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -15,6 +17,10 @@ import picocli.CommandLine.ParseResult;
 /** Leads a command of twinbox-dev.jar to the run of its project, unless a database is set. */
 public final class LocalRunSettings {
 
+  /** The names under which these settings are added. */
+  static final Set<String> SOURCES = Set.of("local", "run");
+
+  private static final String LOOPBACK = "//127.0.0.1:";
   private static final String URL = "spring.datasource.url";
   private static final String MISSING_REASON = "local-run.missing";
 
@@ -28,6 +34,11 @@ public final class LocalRunSettings {
   public LocalRunSettings(Environment environment, LocalBackends local) {
     this.environment = environment;
     this.local = local;
+    if (local != null
+        && environment.getProperty(URL, LOOPBACK).contains(LOOPBACK)
+        && environment instanceof ConfigurableEnvironment sources) {
+      sources.getPropertySources().addLast(new MapPropertySource("local", local.defaults()));
+    }
   }
 
   /** The project is that of the command's folders, or else of TWINBOX_TOPIC_DIR or this folder. */
@@ -84,11 +95,22 @@ public final class LocalRunSettings {
         : local.bigQueryOfRun(new Databases(environment).primary());
   }
 
-  /** Adds the run's database and BigQuery to the arguments of an application. */
+  /**
+   * Adds the selected topic, and the run's database and BigQuery, to the arguments of an
+   * application.
+   */
   public String[] addTo(String[] arguments) {
+    Map<String, Object> selected =
+        Selector.options(environment) == null
+            ? Map.of()
+            : Map.of(
+                "twinbox.topic-dir",
+                TopicSettings.folder(environment),
+                "topic.name",
+                environment.getRequiredProperty("topic.name"));
     return Stream.concat(
             Stream.of(arguments),
-            Stream.of(bigQuery(), settings)
+            Stream.of(selected, bigQuery(), settings)
                 .flatMap(map -> map.entrySet().stream())
                 .map(setting -> "--" + setting))
         .toArray(String[]::new);

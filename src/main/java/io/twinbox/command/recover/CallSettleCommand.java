@@ -3,9 +3,9 @@ package io.twinbox.command.recover;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Heartbeat;
 import io.twinbox.command.cli.Lines;
+import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.command.cli.Target;
-import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlOperations;
@@ -116,7 +116,7 @@ public final class CallSettleCommand implements Callable<Integer> {
         || new Target("call-settle", Target.Side.inbox, consumer)
             .hasNeverRunIn(databases.inbox())) {
       throw new IllegalArgumentException(
-          "No consumer '%s' has run in this database. Run this in the consumer's folder, or set TWINBOX_CONSUMER."
+          "No consumer '%s' has run in this database. Select one with --consumer."
               .formatted(consumer));
     }
     MapSqlParameterSource parameters =
@@ -193,15 +193,17 @@ public final class CallSettleCommand implements Callable<Integer> {
       return;
     }
     List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    if (Selection.of(spec).consumer() == null) {
+      words.add(0, "--consumer=" + consumer);
+    }
     if (!commit.hasReason()) {
       words.add("--reason=" + commit.requireReason());
     }
     err.printf(
         "This was a dry run. Twinbox cannot tell if the file lacks its newest calls, or a whole list such as refunds.%nIf the numbers are what you expect, run:%n  %s %s --yes%n",
-        RestoreAdvice.programFor(
-            consumer,
-            "".equals(System.getenv("TWINBOX_RECONCILE_INBOX_URL")),
-            TopicSettings.folder(environment)),
+        Shell.inSameFolder(
+            environment,
+            RestoreAdvice.variables("".equals(System.getenv("TWINBOX_RECONCILE_INBOX_URL")))),
         words.stream().map(Shell::quote).collect(Collectors.joining(" ")));
   }
 

@@ -229,9 +229,7 @@ public final class HistoryCommand implements Callable<Integer> {
                       ? "The query.sql here has another twinbox.source, so let produce catch up first."
                       : RUN_WITH_QUERY,
                   Shell.program(
-                      TopicSettings.folder(environment),
-                      Path.of("."),
-                      "TWINBOX_SOURCE=" + Shell.quote(doubts.unreadSource())),
+                      environment, "TWINBOX_SOURCE=" + Shell.quote(doubts.unreadSource())),
                   Instant.now()));
     }
     if (!hasQuery && !doubts.hasEvents()) {

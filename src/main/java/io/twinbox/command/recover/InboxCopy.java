@@ -1,6 +1,7 @@
 package io.twinbox.command.recover;
 
 import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Selector;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
@@ -58,12 +59,12 @@ public final class InboxCopy {
             .orElse(consumer);
     if (consumer.isEmpty() || environment.getRequiredProperty("topic.name").isEmpty()) {
       throw new IllegalArgumentException(
-          "TOPIC_NAME and TWINBOX_CONSUMER must be set. Run this in the consumer's folder, or set TWINBOX_TOPIC_DIR to it.");
+          "This needs a consumer that has a topic.name. Select one with --consumer.");
     }
-    if (!Folders.hasHandler(folder)) {
+    if (!Folders.hasHandler(folder) || Selector.isRecorded(environment)) {
       throw new IllegalArgumentException(
-          "%s has no handle.camel.yaml. Set TWINBOX_TOPIC_DIR to the consumer's folder."
-              .formatted(folder));
+          "%s has no handle.camel.yaml of %s. Run this in that consumer's pod, or in its project with --consumer."
+              .formatted(folder, consumer));
     }
     if (!named.equals(consumer) && !Folders.hasCall(folder)) {
       spec.commandLine()

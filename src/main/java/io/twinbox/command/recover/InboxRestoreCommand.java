@@ -2,6 +2,7 @@ package io.twinbox.command.recover;
 
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Heartbeat;
+import io.twinbox.command.cli.Selector;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
@@ -164,7 +165,8 @@ public final class InboxRestoreCommand implements Callable<Integer> {
   }
 
   private boolean isInFolderOf(RecordedConsumer consumer) {
-    return Folders.hasHandler(TopicSettings.folder(environment))
+    return !Selector.isRecorded(environment)
+        && Folders.hasHandler(TopicSettings.folder(environment))
         && consumer.topic().equals(environment.getProperty("topic.name"))
         && TopicSettings.inFile(environment, "twinbox.consumer")
             .map(environment::resolvePlaceholders)

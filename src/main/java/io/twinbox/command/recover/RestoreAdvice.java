@@ -1,8 +1,8 @@
 package io.twinbox.command.recover;
 
+import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Shell;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -12,8 +12,7 @@ import java.util.Map;
 /** The next steps that {@code restore} prints. Its commands work in a shell and in kubectl exec. */
 final class RestoreAdvice {
 
-  private static final Path HERE = Path.of(".");
-  private static final String PROGRAM = Shell.program(HERE, HERE);
+  private static final String PROGRAM = Shell.program();
 
   private final List<String> steps = new ArrayList<>();
   private final String reason;
@@ -41,8 +40,7 @@ final class RestoreAdvice {
   /** Returns the commands in one line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
     String program =
-        programFor(
-            consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox(), HERE);
+        programFor(consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox());
     String restore =
         "%s inbox-restore --backup=%s --stopped=%s --restored %s"
             .formatted(program, database.backup(), database.until(), commit);
@@ -65,7 +63,7 @@ final class RestoreAdvice {
               .formatted(
                   row.get("consumer"),
                   row.get("advice"),
-                  programFor(row.get("consumer"), database.isSeparateOutbox(), HERE),
+                  programFor(row.get("consumer"), database.isSeparateOutbox()),
                   reason));
     }
   }
@@ -87,14 +85,12 @@ final class RestoreAdvice {
    * @param consumer null if the command has to run in its folder
    * @param isWithOutbox whether it is a consumer in the outbox's database, although two are set
    */
-  static String programFor(Object consumer, boolean isWithOutbox, Path folder) {
-    List<String> variables = new ArrayList<>();
-    if (isWithOutbox) {
-      variables.add("TWINBOX_RECONCILE_INBOX_URL=");
-    }
-    if (consumer != null) {
-      variables.add("TWINBOX_CONSUMER=" + Shell.quote(consumer));
-    }
-    return Shell.program(folder, HERE, variables.toArray(String[]::new));
+  private static String programFor(Object consumer, boolean isWithOutbox) {
+    return Shell.program(variables(isWithOutbox))
+        + (consumer == null ? "" : " " + new Selection(null, consumer.toString()));
+  }
+
+  static String[] variables(boolean isWithOutbox) {
+    return isWithOutbox ? new String[] {"TWINBOX_RECONCILE_INBOX_URL="} : new String[0];
   }
 }

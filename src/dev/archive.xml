@@ -1,0 +1,55 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Builds target/twinbox-VERSION.tar.gz from twinbox-dev.jar, and leaves its files in target/twinbox. mvn package runs this. -->
+<project default="archive">
+  <property name="home" value="${build}/twinbox"/>
+  <property name="jar" value="${home}/libexec/twinbox-dev.jar"/>
+
+  <!-- The builder's own settings, such as a database, must not reach these commands -->
+  <property environment="env"/>
+  <presetdef name="twinbox">
+    <java jar="${jar}" fork="true" newenvironment="true" timeout="300000">
+      <env key="PATH" value="${env.PATH}"/>
+      <env key="LC_ALL" value="C.UTF-8"/>
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+    </java>
+  </presetdef>
+
+  <target name="archive">
+    <delete dir="${home}"/>
+    <copy file="src/dev/bin/twinbox" todir="${home}/bin"/>
+    <chmod file="${home}/bin/twinbox" perm="755"/>
+
+    <!-- Java cannot archive the classes of nested jars -->
+    <twinbox jar="${build}/twinbox-dev.jar" failonerror="true">
+      <jvmarg value="-Djarmode=tools"/>
+      <arg line="extract --destination"/>
+      <arg value="${home}/libexec"/>
+    </twinbox>
+
+    <twinbox output="${home}/completion.sh" logError="true" failonerror="true">
+      <arg value="completion"/>
+    </twinbox>
+
+    <!-- Lists the classes that bin/twinbox archives. If these tests cannot run here, the list is only shorter. -->
+    <twinbox output="${build}/loaded-classes.log">
+      <jvmarg value="-XX:DumpLoadedClassList=${build}/loaded-classes.txt"/>
+      <arg line="test examples/shop/topics/orders/billing topics/invoices"/>
+    </twinbox>
+    <!-- Only what every version of Java can read -->
+    <concat destfile="${home}/libexec/classes.txt">
+      <fileset file="${build}/loaded-classes.txt"/>
+      <filterchain>
+        <tokenfilter>
+          <containsregex pattern="^([^@# ]+|@lambda-proxy .*)( id: \d+)?$" replace="\1"/>
+        </tokenfilter>
+      </filterchain>
+    </concat>
+
+    <tar destfile="${build}/twinbox-${version}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset dir="${home}" prefix="twinbox-${version}" includes="bin/twinbox" filemode="755"/>
+      <tarfileset dir="${home}" prefix="twinbox-${version}" excludes="bin/twinbox"/>
+      <!-- Errors name pages of the manual -->
+      <tarfileset dir="." prefix="twinbox-${version}" includes="*.md,LICENSE*,docs/**"/>
+    </tar>
+  </target>
+</project>

@@ -1,0 +1,106 @@
+package io.twinbox.command;
+
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.RecordedName;
+import io.twinbox.command.cli.Selector;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.operate.SqlFile;
+import io.twinbox.operate.SqlOperations.Result;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.springframework.core.env.Environment;
+
+/** What an operation that reads has looked at, so that no answer hides a wrong selection. */
+final class Scope {
+  interface Look {
+    Result with(Environment settings) throws SQLException;
+  }
+
+  private static final Set<String> ALWAYS_WHOLE =
+      Set.of("accept-name", "doubts", "failure-group", "outcome", "pauses", "status");
+
+  /** The statements of these need a topic. The other lists cover all topics without one. */
+  private static final Set<String> FOR_EACH_TOPIC =
+      Set.of("overview", "per-minute", "produce-rejects", "produce-runs", "search");
+
+  private final SqlFile file;
+  private final Environment settings;
+  private final String topic;
+  private final String consumer;
+
+  Scope(SqlFile file, Environment settings) {
+    this.file = file;
+    this.settings = settings;
+    topic = settings.getProperty("topic.name", "");
+    consumer = settings.getProperty("twinbox.consumer", "");
+  }
+
+  static boolean isAlwaysWhole(String operation) {
+    return ALWAYS_WHOLE.contains(operation);
+  }
+
+  private boolean isForEachTopic() {
+    return (topic + consumer).isEmpty() && file.isBuiltIn() && FOR_EACH_TOPIC.contains(file.name());
+  }
+
+  /** If nothing is selected, returns the rows of all topics, each with the name of its own. */
+  Result run(Databases databases, Look look) throws SQLException {
+    if (!isForEachTopic()) {
+      return look.with(settings);
+    }
+    // Consumers of other publishers have no topic. The look without one finds all consumers again.
+    List<String> topics =
+        RecordedName.in(databases).stream()
+            .map(RecordedName::topic)
+            .distinct()
+            .sorted(Comparator.comparing(String::isEmpty).thenComparing(Comparator.naturalOrder()))
+            .toList();
+    Set<Map<String, Object>> seen = new HashSet<>();
+    List<Map<String, Object>> rows = new ArrayList<>();
+    Long leftOut = null;
+    for (String name : topics.isEmpty() ? List.of("") : topics) {
+      Result part = look.with(TopicSettings.with(settings, Map.of("topic.name", name)));
+      for (Map<String, Object> row : part.rows()) {
+        if (seen.add(row) || !name.isEmpty()) {
+          Map<String, Object> named = new LinkedHashMap<>(Map.of("topic", name));
+          named.putAll(row);
+          rows.add(named);
+        }
+      }
+      if (part.total() != null) {
+        leftOut = (leftOut == null ? 0 : leftOut) + part.total() - part.rows().size();
+      }
+    }
+    return new Result(
+        rows, List.of(), false, false, false, leftOut == null ? null : leftOut + rows.size(), null);
+  }
+
+  /** Returns what a reader has to know about this result, or null. */
+  String note(Result result, Map<String, String> arguments) {
+    if (!file.isBuiltIn() || isForEachTopic()) {
+      return null;
+    } else if (isAlwaysWhole(file.name())) {
+      return Selector.options(settings) == null || !file.fields().isEmpty()
+          ? null
+          : file.name() + " always covers the whole database.";
+    } else if (!result.rows().isEmpty()
+        || (file.name().equals("audit") && arguments.get("ids") == null)) {
+      return null;
+    } else if (!file.sql().contains(":topic")) {
+      return consumer.isEmpty()
+          ? null
+          : "This covers only the consumer %s. --consumer selects another one.".formatted(consumer);
+    } else if (!topic.isEmpty()) {
+      return "This covers only the topic %s. --topic selects another one.".formatted(topic);
+    }
+    return file.sql().contains(":source")
+        ? "No topic is selected, so this may have missed something. Add --topic or --consumer."
+        : null;
+  }
+}

@@ -1,0 +1,102 @@
+package io.twinbox.command;
+
+import io.twinbox.command.cli.LocalRunSettings;
+import io.twinbox.command.cli.Selection;
+import io.twinbox.command.cli.Selector;
+import java.sql.SQLException;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.springframework.core.env.Environment;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Runs a command line that has --topic or --consumer. It is parsed a second time with the selected
+ * settings, because their folder may have operations of its own.
+ */
+final class SelectedRun {
+  private final CommandLine line;
+  private final Environment environment;
+  private final LocalRunSettings localRun;
+  private final Function<Environment, CommandLine> lineFor;
+
+  /** Adds the options to the commands that take them. */
+  SelectedRun(
+      CommandLine line,
+      Environment environment,
+      LocalRunSettings localRun,
+      Function<Environment, CommandLine> lineFor) {
+    this.line = line;
+    this.environment = environment;
+    this.localRun = localRun;
+    this.lineFor = lineFor;
+    // A consumer may be called audit.
+    line.setAllowSubcommandsAsOptionParameters(true);
+    Selection.addTo(line.getCommandSpec(), false);
+    for (CommandLine command : line.getSubcommands().values()) {
+      if (takesOptions(command.getCommandSpec())) {
+        Selection.addTo(command.getCommandSpec(), Scope.isAlwaysWhole(command.getCommandName()));
+      }
+    }
+  }
+
+  private static boolean takesOptions(CommandSpec command) {
+    return command.userObject() instanceof OperationCommand || Selector.appliesTo(command.name());
+  }
+
+  /** An unknown command may be an operation of the selected folder. */
+  OptionalInt retry(ParameterException mistake) {
+    boolean isUnknown =
+        mistake instanceof UnmatchedArgumentException && mistake.getCommandLine().equals(line);
+    if (!isUnknown || Selector.options(environment) != null) {
+      return OptionalInt.empty();
+    }
+    localRun.find(line.getParseResult());
+    return run();
+  }
+
+  /** Returns the exit code, or nothing if the command already has the right settings. */
+  OptionalInt run() {
+    ParseResult parsed = line.getParseResult();
+    try {
+      Selection wanted = Selection.of(line.getCommandSpec());
+      String applied = Selector.options(environment);
+      if (applied != null && !applied.equals(wanted.toString())) {
+        throw new IllegalArgumentException(
+            "This operation has a parameter of its own that is called topic or consumer. Run it in its folder.");
+      }
+      ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+      if (applied != null
+          || wanted.isEmpty()
+          || (parsed.hasSubcommand() && command.isUsageHelpRequested())) {
+        return OptionalInt.empty();
+      }
+      if (parsed.hasSubcommand()) {
+        requireSelectable(command, wanted);
+      }
+      return OptionalInt.of(
+          lineFor
+              .apply(new Selector(environment, wanted, command.commandSpec().name()).settings())
+              .setOut(line.getOut())
+              .setErr(line.getErr())
+              .execute(parsed.originalArgs().toArray(String[]::new)));
+    } catch (SQLException | RuntimeException e) {
+      return OptionalInt.of(Commands.explain(e, line, environment));
+    }
+  }
+
+  private static void requireSelectable(ParseResult command, Selection wanted) {
+    String name = command.commandSpec().name();
+    if (!takesOptions(command.commandSpec())) {
+      throw new IllegalArgumentException(
+          "%s cannot come before %s. See twinbox %2$s --help.".formatted(wanted, name));
+    }
+    if (command.matchedPositionals().stream().anyMatch(ArgSpec::isMultiValue)) {
+      throw new IllegalArgumentException("Give either a folder or %s, not both.".formatted(wanted));
+    }
+  }
+}

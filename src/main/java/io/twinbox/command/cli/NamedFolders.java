@@ -1,0 +1,99 @@
+package io.twinbox.command.cli;
+
+import io.twinbox.config.TopicSettings;
+import io.twinbox.files.Folders;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
+
+/** The topics and consumers of a project, by their full names and by those of their folders. */
+public final class NamedFolders {
+  /** A name that the folder's settings do not have is empty. */
+  record Named(Path dir, String topic, String consumer) {
+    static Named of(Environment settings) {
+      return new Named(
+          TopicSettings.folder(settings),
+          settings.resolvePlaceholders("${topic.name:}"),
+          settings.resolvePlaceholders("${twinbox.consumer:}"));
+    }
+
+    /** A topic may share its folder with a consumer. */
+    boolean isTopic() {
+      return !topic.isEmpty()
+          && (consumer.isEmpty()
+              || Folders.hasQuery(dir)
+              || Folders.name(Folders.above(dir)).equals("topics"));
+    }
+  }
+
+  private final List<Named> folders = new ArrayList<>();
+  private boolean hasOverriddenNames;
+
+  /** Reads the project that this folder is in. In a pod, there is none. */
+  public NamedFolders(Path start) {
+    Path here = Folders.absolute(Path.of("."));
+    for (Path dir :
+        Folders.in(Folders.project(start).map(top -> top.resolve("topics")).stream().toList())) {
+      Path shown = dir.getParent().startsWith(here) ? here.relativize(dir) : dir;
+      Environment settings = TopicSettings.read(shown, Map.of());
+      Named actual = Named.of(settings);
+      // A variable such as TWINBOX_CONSUMER would give every folder the same name.
+      Named own =
+          new Named(
+              shown,
+              TopicSettings.inFiles(settings, "topic.name").orElse(actual.topic),
+              TopicSettings.inFiles(settings, "twinbox.consumer").orElse(""));
+      hasOverriddenNames |= !own.equals(actual);
+      folders.add(own);
+    }
+  }
+
+  /** Returns the folders that fit best. A full name counts for more than a folder's name. */
+  List<Named> find(Selection wanted) {
+    if (wanted.consumer() == null) {
+      return best(folders.stream().filter(Named::isTopic).toList(), Named::topic, wanted.topic());
+    }
+    String topic = fullName(wanted.topic());
+    return best(
+        folders.stream()
+            .filter(it -> !it.consumer.isEmpty() && (topic == null || topic.equals(it.topic)))
+            .toList(),
+        Named::consumer,
+        wanted.consumer());
+  }
+
+  private static List<Named> best(List<Named> all, Function<Named, String> name, String wanted) {
+    List<Named> byName = all.stream().filter(it -> name.apply(it).equals(wanted)).toList();
+    List<Named> byFolder =
+        (byName.isEmpty() ? all : byName)
+            .stream().filter(it -> Folders.name(it.dir).equals(wanted)).toList();
+    return byFolder.isEmpty() ? byName : byFolder;
+  }
+
+  /** Returns the topic of the folder with this name, or else the name itself. */
+  String fullName(String topic) {
+    List<Named> found = find(new Selection(topic, null));
+    return found.size() == 1 ? found.get(0).topic : topic;
+  }
+
+  Stream<String> names(Function<Named, String> name) {
+    return folders.stream().map(name);
+  }
+
+  /** Returns the option that has exactly the effect of setting TWINBOX_TOPIC_DIR to this folder. */
+  Optional<Selection> optionFor(Path dir) {
+    for (Named it : folders) {
+      Selection option =
+          it.consumer.isEmpty() ? new Selection(it.topic, null) : new Selection(null, it.consumer);
+      if (!hasOverriddenNames && Folders.isSame(it.dir, dir) && find(option).equals(List.of(it))) {
+        return Optional.of(option);
+      }
+    }
+    return Optional.empty();
+  }
+}

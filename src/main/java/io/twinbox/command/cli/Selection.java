@@ -1,0 +1,73 @@
+package io.twinbox.command.cli;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The options --topic and --consumer, as they were typed before or after a command's name.
+ *
+ * @param topic null if it was not given
+ * @param consumer null if it was not given
+ */
+public record Selection(String topic, String consumer) {
+  private static final String TOPIC = "--topic";
+  private static final String CONSUMER = "--consumer";
+
+  /** Tells these options from a command's own ones of the same name. */
+  private static final String MARK = "selection";
+
+  /** A command's own option of the same name wins. */
+  public static void addTo(CommandSpec command, boolean isHidden) {
+    for (String name : List.of(TOPIC, CONSUMER)) {
+      if (command.findOption(name) == null) {
+        command.addOption(
+            OptionSpec.builder(name)
+                .type(String.class)
+                .paramLabel("NAME")
+                .descriptionKey(MARK)
+                .description(
+                    "Run as in the folder of this %s. Give its name, or that of its folder"
+                        .formatted(name.substring(2)))
+                .hidden(isHidden)
+                .build());
+      }
+    }
+  }
+
+  /** Returns the options of the command line that this command is a part of. */
+  public static Selection of(CommandSpec command) {
+    ParseResult parsed = command.root().commandLine().getParseResult();
+    return new Selection(value(parsed, TOPIC), value(parsed, CONSUMER));
+  }
+
+  private static String value(ParseResult parsed, String name) {
+    List<String> values =
+        Stream.iterate(parsed, Objects::nonNull, ParseResult::subcommand)
+            .map(level -> level.matchedOption(name))
+            .filter(option -> option != null && MARK.equals(option.descriptionKey()))
+            .map(option -> option.<String>getValue().strip())
+            .distinct()
+            .toList();
+    // A variable that is empty by mistake must not select everything.
+    if (values.size() > 1 || values.contains("")) {
+      throw new IllegalArgumentException(name + " takes exactly one name.");
+    }
+    return values.isEmpty() ? null : values.get(0);
+  }
+
+  public boolean isEmpty() {
+    return topic == null && consumer == null;
+  }
+
+  /** Returns the options as a shell takes them. */
+  @Override
+  public String toString() {
+    return ((topic == null ? "" : TOPIC + "=" + Shell.quote(topic))
+            + (consumer == null ? "" : " " + CONSUMER + "=" + Shell.quote(consumer)))
+        .strip();
+  }
+}

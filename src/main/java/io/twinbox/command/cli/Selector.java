@@ -1,0 +1,185 @@
+package io.twinbox.command.cli;
+
+import io.twinbox.command.cli.NamedFolders.Named;
+import io.twinbox.config.KeyProperties;
+import io.twinbox.config.TopicSettings;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
+
+/**
+ * Finds the settings of the topic or consumer that a {@link Selection} names. They are those of its
+ * folder or, if that is not here, the names that its processes have recorded in the database.
+ */
+public final class Selector {
+  /** These read a folder's files, and need no database to find it. */
+  private static final Set<String> LOCAL = Set.of("check", "emit", "help", "run", "test");
+
+  /** With the files of another folder, these would book or compare the wrong things. */
+  private static final Set<String> NEED_FILES =
+      Set.of("backfill", "inbox-history", "reconcile", "rehearse");
+
+  /** These write a message's key. With the wrong one, an event could take effect twice. */
+  private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
+
+  private static final String OPTIONS = "selection.options";
+  private static final String START = "selection.start";
+  private static final String IS_RECORDED = "selection.is-recorded";
+
+  private final Environment start;
+  private final Selection wanted;
+  private final String command;
+  private final NamedFolders project;
+  private final Function<Named, String> nameOf;
+  private final String kind;
+  private final String name;
+
+  /**
+   * @param start the settings that the command would have without the options
+   */
+  public Selector(Environment start, Selection wanted, String command) {
+    this.start = start;
+    this.wanted = wanted;
+    this.command = command;
+    project = new NamedFolders(TopicSettings.folder(start));
+    boolean isTopic = wanted.consumer() == null;
+    nameOf = isTopic ? Named::topic : Named::consumer;
+    kind = isTopic ? "topic" : "consumer";
+    name = isTopic ? wanted.topic() : wanted.consumer();
+  }
+
+  /** Whether a command that is not an operation takes the options. */
+  public static boolean appliesTo(String command) {
+    return command.equals("call-settle")
+        || Stream.of(LOCAL, NEED_FILES, NEED_KEY).anyMatch(names -> names.contains(command));
+  }
+
+  public Environment settings() throws SQLException {
+    List<Named> found = project.find(wanted);
+    if (found.size() > 1) {
+      throw new IllegalArgumentException(
+          "%s fits several folders: %s. Give the full name, or run the command in one of them."
+              .formatted(
+                  wanted,
+                  found.stream()
+                      .map(it -> "%s (%s)".formatted(nameOf.apply(it), it.dir()))
+                      .collect(Collectors.joining(", "))));
+    } else if (found.size() == 1) {
+      requireNoNamesake(found.get(0));
+      return settings(found.get(0), Map.of());
+    }
+    Named own = Named.of(start);
+    boolean isOwn = nameOf.apply(own).equals(name) && hasWantedTopic(own.topic());
+    // In a consumer's pod, --topic must not leave that consumer selected for a repair.
+    if (isOwn && (wanted.consumer() != null || own.isTopic() || needsFolder())) {
+      return settings(own, Map.of());
+    }
+    if (needsFolder()) {
+      throw new IllegalArgumentException(
+          "%s needs the folder of the %s, which is not here. Run it in that %s's project or pod.%s"
+              .formatted(command, describe(), kind, choices(Stream.of(nameOf.apply(own)))));
+    }
+    return recordedSettings(own.dir());
+  }
+
+  private String describe() {
+    boolean hasBoth = wanted.consumer() != null && wanted.topic() != null;
+    return kind + " " + name + (hasBoth ? " of the topic " + wanted.topic() : "");
+  }
+
+  private boolean needsFolder() {
+    return LOCAL.contains(command) || NEED_FILES.contains(command);
+  }
+
+  private boolean hasWantedTopic(String topic) {
+    return wanted.topic() == null || project.fullName(wanted.topic()).equals(topic);
+  }
+
+  /** Advice prints full names, also of consumers that were renamed or belong to other projects. */
+  private void requireNoNamesake(Named folder) throws SQLException {
+    String full = nameOf.apply(folder);
+    if (!full.equals(name)
+        && !needsFolder()
+        && start.containsProperty("spring.datasource.url")
+        && recorded().anyMatch(it -> it.name().equals(name) && hasWantedTopic(it.topic()))) {
+      throw new IllegalArgumentException(
+          "%1$s is the folder of the %2$s %3$s, but the database also has a %2$s %1$s. For the first, write --%2$s=%3$s. For the second, run the command outside this project."
+              .formatted(name, kind, full));
+    }
+  }
+
+  private Environment recordedSettings(Path dir) throws SQLException {
+    List<RecordedName> all = recorded().toList();
+    RecordedName found =
+        all.stream()
+            .filter(it -> it.name().equals(name) && hasWantedTopic(it.topic()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "There is no %s.%s"
+                            .formatted(describe(), choices(all.stream().map(RecordedName::name)))));
+    if (NEED_KEY.contains(command) && (found.topic().isEmpty() || found.keyParts() == null)) {
+      throw new IllegalArgumentException(
+          "The database does not know the topic and the key of %s for certain. Run %s in that consumer's project or pod."
+              .formatted(name, command));
+    }
+    return settings(
+        new Named(dir, found.topic(), wanted.consumer() == null ? "" : name),
+        Map.ofEntries(
+            Map.entry(IS_RECORDED, true),
+            Map.entry("twinbox.source", found.source()),
+            Map.entry("twinbox.produce.from", ""),
+            Map.entry("twinbox.consume.key-attribute", "outbox_id"),
+            Map.entry(
+                "twinbox.consume.key",
+                Objects.requireNonNullElse(found.keyParts(), KeyProperties.OUTBOX_ID))));
+  }
+
+  private Stream<RecordedName> recorded() throws SQLException {
+    return RecordedName.in(new Databases(start).distinct()).stream()
+        .filter(it -> it.kind().equals(kind));
+  }
+
+  private String choices(Stream<String> others) {
+    Set<String> names = new TreeSet<>(Stream.concat(project.names(nameOf), others).toList());
+    names.remove("");
+    return names.isEmpty()
+        ? ""
+        : " The %ss here are: %s.".formatted(kind, String.join(", ", names));
+  }
+
+  private Environment settings(Named folder, Map<String, Object> others) {
+    Map<String, Object> names = new HashMap<>(others);
+    names.put("twinbox.topic-dir", folder.dir().toString());
+    names.put("topic.name", folder.topic());
+    names.put("twinbox.consumer", folder.consumer());
+    names.put(OPTIONS, wanted.toString());
+    names.put(START, TopicSettings.folder(start).toString());
+    return TopicSettings.readAgain(start, names, LocalRunSettings.SOURCES);
+  }
+
+  /** Returns the options that have led to these settings, or null. */
+  public static String options(Environment settings) {
+    return settings.getProperty(OPTIONS);
+  }
+
+  /** Returns the folder that the command would have used without the options. */
+  public static Path start(Environment settings) {
+    return Path.of(settings.getProperty(START, TopicSettings.folder(settings).toString()));
+  }
+
+  /** Whether the names are from the database, so that the folder's files are somebody else's. */
+  public static boolean isRecorded(Environment settings) {
+    return settings.containsProperty(IS_RECORDED);
+  }
+}

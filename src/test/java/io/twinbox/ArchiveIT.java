@@ -1,0 +1,165 @@
+package io.twinbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.command.cli.Shell;
+import io.twinbox.testing.Patience;
+import io.twinbox.testing.Pom;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the archive in a shell, outside the checkout, through a link and a path with spaces. */
+@Tag("slow")
+class ArchiveIT {
+  @TempDir private static Path home;
+
+  @BeforeAll
+  static void unpack() throws IOException {
+    Path archive = Path.of("target/twinbox-%s.tar.gz".formatted(Pom.version())).toAbsolutePath();
+    run(
+        0,
+        """
+        mkdir bin 'my tools'
+        tar -xzf %s --strip-components=1 -C 'my tools'
+        ln -s '../my tools/bin/twinbox' bin/twinbox
+        """
+            .formatted(Shell.quote(archive)));
+  }
+
+  @Test
+  void aNewProjectPassesItsChecksAndTestsAndRuns() throws IOException {
+    assertThat(run(0, "twinbox init 'our shop'")).contains("\n  twinbox test 'our shop'\n");
+    String inProject = "cd 'our shop'; exec twinbox ";
+    assertThat(run(0, inProject + "check --strict")).contains("ledger: no mistakes found");
+    assertThat(run(0, inProject + "test --consumer ledger"))
+        .endsWith(" passed\n")
+        .doesNotContain("WARNING");
+
+    run(
+        0,
+        """
+        cd 'our shop/topics/orders'
+        echo twinbox.consume.max-attempts=1 >>ledger/topic.properties
+        echo twinbox.produce.interval=5m >>topic.properties
+        """);
+    Path log = home.resolve("run.log");
+    Process running = start(inProject + "run --server.port=0", log);
+    try {
+      Patience.whileAProcessStarts()
+          .untilAsserted(() -> assertThat(log).content().contains("Ctrl-C"));
+      run(
+          0,
+          inProject
+              + """
+          emit --topic orders '{"id": "A-1", "amount": "12.50"}' --attribute type=created --event-key INV-1""");
+      Patience.whileAProcessStarts()
+          .untilAsserted(
+              () ->
+                  assertThat(run(0, inProject + "search --for INV-1"))
+                      .containsPattern("orders-ledger\\s+(state +)?applied"));
+
+      run(0, inProject + "emit orders invalid");
+      Patience.whileAProcessStarts()
+          .untilAsserted(() -> assertThat(log).content().contains("Dead letters"));
+      assertThat(run(0, inProject + "--consumer=ledger inbox-dead --json"))
+          .contains("\"attempts\" : 1,");
+      assertThat(log).content().contains("add --twinbox.produce.interval=5m");
+    } finally {
+      running.destroy();
+    }
+    assertThat(exitCode(running)).isEqualTo(143);
+    // The signal has reached Java, so the database is gone.
+    run(3, inProject + "status");
+  }
+
+  @Test
+  void twoFirstStartsWriteOneClassArchiveAndADamagedOneIsIgnored() throws IOException {
+    String version = "Twinbox " + Pom.version() + "\n";
+    assertThat(run(0, "unset CI; twinbox --version & twinbox --version; wait $!"))
+        .isEqualTo(version + version);
+    Patience.whileAProcessStarts().until(() -> run(0, "ls .cache/twinbox").matches("\\d+\\.jsa\n"));
+    // Java's own archive does not have this class.
+    assertThat(
+            run(
+                0,
+                "JDK_JAVA_OPTIONS=-verbose:class twinbox --version | grep ' java.sql.SQLException '"))
+        .contains("shared objects file");
+
+    assertThat(
+            run(
+                0,
+                """
+        chmod u+w .cache/twinbox/*
+        dd if=/dev/zero of="$(ls .cache/twinbox/*)" bs=1024 seek=2000 count=9000 conv=notrunc 2>/dev/null
+        twinbox --version
+        rm -r .cache
+        """))
+        .isEqualTo(version);
+    assertThat(run(0, "CI= HOME=/dev/null twinbox --version")).isEqualTo(version);
+  }
+
+  @Test
+  void withoutASuitableJavaItSaysWhatToInstall() throws IOException {
+    assertThat(run(127, "JAVA_HOME=/none twinbox"))
+        .contains(
+            "needs Java 17", "/none/bin/java (from JAVA_HOME) is not installed", "apt install");
+    assertThat(
+            run(
+                127,
+                """
+        mkdir -p old/bin
+        printf '#!/bin/sh\\necho %s' "'java full version \\"1.8.0\\"'" >old/bin/java
+        chmod +x old/bin/java
+        JAVA_HOME=old twinbox
+        """))
+        .contains("is version 1.8.0");
+  }
+
+  @Test
+  void bashCompletesCommandsAndOptions() throws IOException {
+    assertThat(
+            run(
+                0,
+                """
+        set +e
+        source 'my tools/completion.sh'
+        for COMP_LINE in 'twinbox inbox-rep' 'twinbox search --cons'; do
+          COMP_WORDS=($COMP_LINE)
+          COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+          _complete_twinbox 2>/dev/null
+          echo "${COMPREPLY[@]}"
+        done
+        """))
+        .isEqualTo("inbox-replay\n--consumer\n");
+  }
+
+  private static String run(int exitCode, String script) throws IOException {
+    Path log = Files.createTempFile(home, "output", ".log");
+    int actual = exitCode(start(script, log));
+    String output = Files.readString(log);
+    assertThat(actual).as("%s", output).isEqualTo(exitCode);
+    return output;
+  }
+
+  private static int exitCode(Process process) {
+    Patience.whileAProcessStarts().until(() -> !process.isAlive());
+    return process.exitValue();
+  }
+
+  private static Process start(String script, Path log) throws IOException {
+    ProcessBuilder shell = new ProcessBuilder("bash", "-ec", script).directory(home.toFile());
+    Map<String, String> variables = shell.environment();
+    variables.clear();
+    variables.put("HOME", home.toString());
+    variables.put("PATH", home + "/bin:" + System.getenv("PATH"));
+    variables.put("JAVA_HOME", System.getProperty("java.home"));
+    variables.put("CI", "true");
+    return shell.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+  }
+}

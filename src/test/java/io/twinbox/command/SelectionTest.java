@@ -1,0 +1,189 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.config.TopicSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The options --topic and --consumer, and what commands cover without them. */
+class SelectionTest extends CommandTestBase {
+  private static final String WHO =
+      "-- Shows the selection.\nSELECT concat_ws('|', CAST(:topic AS text), CAST(:consumer AS text), CAST(:key_parts AS text)) AS who";
+
+  @BeforeEach
+  void startInTheTopFolderOfAProject() throws IOException {
+    settings.remove("topic.name");
+    settings.put("twinbox.topic-dir", topicDir.resolve("project").toString());
+    folder("project/topics/sales", "topic.name=orders");
+    consumer("sales/ledger", "orders", "orders-ledger", "attributes.outbox_id");
+    consumer("sales/audit", "orders", "orders-audit", "payload.id");
+    folder("project/topics/stock", "topic.name=stock");
+    consumer("stock/ledger", "stock", "stock-ledger", "attributes.outbox_id");
+  }
+
+  private Path folder(String path, String properties) throws IOException {
+    Path dir = Files.createDirectories(topicDir.resolve(path));
+    Files.writeString(dir.resolve("topic.properties"), properties);
+    Files.writeString(dir.resolve("who.operation.sql"), WHO);
+    return dir;
+  }
+
+  private void consumer(String path, String topic, String name, String key) throws IOException {
+    folder(
+        "project/topics/" + path,
+        "topic.name=%s\ntwinbox.consumer=%s\ntwinbox.consume.key=%s".formatted(topic, name, key));
+    jdbc.update(
+        "INSERT INTO twinbox_name VALUES ('topic.name', ?, ?), ('twinbox.consume.key', ?, ?)",
+        name,
+        topic,
+        name,
+        key);
+    deadLetter(name);
+  }
+
+  private void deadLetter(String consumer) {
+    jdbc.update(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, due_at, reason)
+        VALUES (?, 'K-1', 'M-1', '{}', '{}', 1, 'infinity', 'failed')
+        """,
+        consumer);
+  }
+
+  private void moveToAPod() throws IOException {
+    Path pod =
+        folder(
+            "pod",
+            "topic.name=mails\ntwinbox.consumer=mail\ntwinbox.consume.key-attribute=mail_id");
+    settings.put("twinbox.topic-dir", pod.toString());
+  }
+
+  private String refusal(String command) {
+    assertThat(run(command.split(" "))).as("%s%s", out, err).isEqualTo(2);
+    return err.toString();
+  }
+
+  private List<String> replayed() {
+    return jdbc.queryForList("SELECT consumer FROM inbox_dead WHERE replay", String.class);
+  }
+
+  @Test
+  void aFolderIsSelectedByItsNameOrTheFullOneAndBringsItsSettingsAndOperations()
+      throws IOException {
+    // The options win over what is left in the shell.
+    settings.put("twinbox.consumer", "stock-ledger");
+    for (String command :
+        List.of(
+            "who --consumer audit",
+            "--consumer=orders-audit who",
+            "--topic sales who --consumer=audit")) {
+      assertThat(rows(command, "who")).containsExactly("orders|orders-audit|payload.id");
+    }
+    assertThat(rows("who --topic sales", "who")).containsExactly("orders||attributes.outbox_id");
+    assertThat(Commands.isFor("--consumer=audit", "who")).isTrue();
+    assertThat(Commands.isFor("--topic=a-setting", "--twinbox.routes=consume")).isFalse();
+  }
+
+  @Test
+  void aRepairReachesOnlyTheSelectedConsumerAndItsAdviceRepeatsTheOptions() throws IOException {
+    repair("inbox-replay --topic stock --consumer ledger");
+    assertThat(replayed()).containsExactly("stock-ledger");
+    String advice = "--topic=stock --consumer=ledger outcome --repair=1";
+    assertThat(err.toString()).contains(advice);
+    assertThat(rows(advice, "outcome")).containsExactly("pending");
+  }
+
+  @Test
+  void anUnclearSelectionIsRefused() {
+    String replay = "inbox-replay --reason=INC-7 --yes ";
+    assertThat(refusal(replay + "--consumer=ledger"))
+        .contains("several", "orders-ledger", "stock-ledger");
+    assertThat(refusal(replay + "--consumer=legder"))
+        .contains("orders-audit, orders-ledger, stock-ledger");
+    assertThat(refusal(replay + "--topic=stock --consumer=orders-audit"))
+        .contains("no consumer orders-audit of the topic stock");
+    assertThat(refusal(replay + "--consumer=")).contains("one name");
+    assertThat(refusal("--consumer=audit " + replay + "--consumer=stock-ledger"))
+        .contains("one name");
+    assertThat(refusal("--consumer=audit restore")).contains("restore --help");
+    assertThat(refusal("check topics --consumer=audit")).contains("not both");
+    deadLetter("audit");
+    assertThat(refusal(replay + "--consumer=audit"))
+        .contains("the database also has a consumer audit");
+    assertThat(replayed()).isEmpty();
+  }
+
+  @Test
+  void inAPodOtherConsumersHaveTheTopicAndKeyThatTheyHaveRecorded() throws IOException {
+    moveToAPod();
+    assertThat(rows("who --consumer mail", "who")).containsExactly("mails|mail|attributes.mail_id");
+    assertThat(rows("who --consumer orders-audit", "who"))
+        .containsExactly("orders|orders-audit|payload.id");
+    assertThat(rows("who --topic stock", "who")).containsExactly("stock||attributes.outbox_id");
+    for (String command : List.of("inbox-history", "reconcile", "check")) {
+      assertThat(refusal(command + " --consumer orders-audit")).contains("needs the folder");
+    }
+  }
+
+  @Test
+  void noKeyIsWrittenForAConsumerWhoseKeyIsUncertain() throws IOException {
+    moveToAPod();
+    jdbc.update(
+        "INSERT INTO twinbox_name VALUES ('twinbox.consume.key', 'orders-audit', 'payload.number')");
+    assertThat(refusal("inbox-assign-key --consumer orders-audit --reason=INC-7"))
+        .contains("for certain");
+    repair("inbox-replay --consumer orders-audit");
+    assertThat(replayed()).containsExactly("orders-audit");
+  }
+
+  @Test
+  void anOperationsOwnParameterWins() throws IOException {
+    Path audit = topicDir.resolve("project/topics/sales/audit");
+    Files.writeString(
+        audit.resolve("who.operation.sql"), WHO.replace("\n", "\n-- @consumer=  A customer\n"));
+    assertThat(refusal("who --consumer audit")).contains("parameter of its own");
+    settings.put("twinbox.topic-dir", audit.toString());
+    assertThat(rows("who --consumer C-1", "who")).containsExactly("orders|C-1|payload.id");
+  }
+
+  @Test
+  void withoutASelectionListsCoverEveryTopicAndAnEmptyOneSaysWhatItHasCovered() throws IOException {
+    jdbc.execute(
+        "SELECT outbox_put(topic, '{}', event_key => 'INV-1') FROM unnest(ARRAY['stock', 'unread']) AS topic");
+    deadLetter("of-another-publisher");
+    assertThat(rows("search --for INV-1", "topic", "consumer"))
+        .containsExactly("stock stock-ledger", "unread null");
+    assertThat(rows("overview", "name", "state"))
+        .contains("stock waiting", "unread waiting", "orders-audit dead")
+        .doesNotHaveDuplicates();
+
+    assertThat(rows("search --for INV-1 --topic orders")).isEmpty();
+    assertThat(err.toString()).contains("only the topic orders");
+    assertThat(rows("inbox-failing --consumer audit")).isEmpty();
+    assertThat(err.toString()).contains("only the consumer orders-audit");
+    assertThat(rows("payload --id INV-1")).isEmpty();
+    assertThat(err.toString()).contains("No topic is selected");
+    assertThat(rows("event --ids INV-1", "outbox").get(0)).contains("--topic");
+  }
+
+  @Test
+  void aBackfillRunsInTheSelectedFolder() {
+    List<String> started = new ArrayList<>();
+    Commands.line(
+            TopicSettings.read(topicDir.resolve("project"), Map.of()),
+            arguments -> started.addAll(List.of(arguments)),
+            null)
+        .execute("backfill", "--topic=sales", "--from=2026-01-01", "--until=2026-01-02");
+    assertThat(started)
+        .contains(
+            "--topic.name=orders",
+            "--twinbox.topic-dir=" + topicDir.resolve("project/topics/sales"));
+  }
+}
