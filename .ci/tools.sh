@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Installs OpenTofu, Google's provider, kubectl and ShellCheck from conda-forge, and puts them on the path. Source it in the top folder.
+# Installs OpenTofu, Google's provider, kubectl, ShellCheck and actionlint from conda-forge, and puts them on the path. Source it in the top folder.
 tools=$PWD/.ci/tools
-[ -x "$tools/bin/tofu" ] \
+[ -x "$tools/bin/actionlint" ] \
   || micromamba create --yes --quiet --prefix "$tools" --channel conda-forge \
-    opentofu 'terraform-provider-google>=7.33,<8' kubernetes-client shellcheck >/dev/null \
+    opentofu 'terraform-provider-google>=7.33,<8' kubernetes-client shellcheck actionlint >/dev/null \
   || return
 
 # OpenTofu then downloads nothing.
