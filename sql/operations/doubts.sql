@@ -1,7 +1,8 @@
 -- Counts the messages that are in doubt after a restore, for every consumer in this database, and says how to settle them.
 SELECT consumer, count(*) AS count, CASE WHEN has_call THEN 'their call may have been made' ELSE 'they may take effect twice or out of order' END AS doubt,
        'TWINBOX_CONSUMER=' || consumer AS repair_with,
-       CASE WHEN has_call THEN call_doubt_advice(consumer) || ' Then run: call-settle --made=FILE --others=make' ELSE 'inbox-dead lists them. ' || min(advice) END AS advice
+       CASE WHEN has_call THEN call_doubt_advice(consumer) || ' Then run: call-settle --made=FILE --others=make --consumer=' || consumer
+            ELSE 'inbox-dead lists them. ' || min(advice) END AS advice
 FROM inbox_call, LATERAL (SELECT state <> 'none, untried') AS kind (has_call)
 WHERE is_in_doubt
 GROUP BY consumer, has_call

@@ -6,7 +6,6 @@ SELECT wanted.id,
          WHEN s.state = 'waiting' THEN 'rejected by Pub/Sub, will be tried again'
          WHEN s.state = 'due' THEN coalesce('waits for ' || nullif(first.id, s.id) || ' of the same ordering key', 'waits for dispatch to publish it to ' || s.topic_name)
          WHEN s.id IS NOT NULL THEN s.state || CASE WHEN s.created_at IS NULL THEN ', and its payload has been deleted' ELSE '' END
-         WHEN l.id IS NULL AND i.consumer IS NULL AND :topic = '' THEN 'nothing is known of this id. To look up an event key, add --topic, or run search'
          WHEN l.id IS NULL AND i.consumer IS NULL THEN 'nothing is known of this id. If it is an ordering key, run search'
          ELSE 'not in this database'
        END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, use --topic=' || s.topic_name ELSE '' END AS outbox,

@@ -36,7 +36,7 @@ grouped AS (
   LIMIT :limit
 ),
 export AS MATERIALIZED (
-  SELECT name, 'unknown' AS call_state, true AS is_in_doubt, call_doubt_advice(name) || ' Then run: call-settle --made=FILE --others=make' AS advice
+  SELECT name, 'unknown' AS call_state, true AS is_in_doubt, call_doubt_advice(name) || ' Then run: call-settle --made=FILE --others=make --consumer=' || name AS advice
   FROM grouped JOIN call_rule USING (caution)
   WHERE is_in_doubt AND call_state = 'unknown'
   GROUP BY name

@@ -36,6 +36,8 @@ class ArchiveIT {
   void aNewProjectPassesItsChecksAndTestsAndRuns() throws IOException {
     assertThat(run(0, "twinbox init 'our shop'")).contains("\n  twinbox test 'our shop'\n");
     String inProject = "cd 'our shop'; exec twinbox ";
+    assertThat(run(2, "export TWINBOX_CONSUMER=other; " + inProject + "reconcile --topic orders"))
+        .contains("Unset it");
     assertThat(run(0, inProject + "check --strict")).contains("ledger: no mistakes found");
     assertThat(run(0, inProject + "test --consumer ledger"))
         .endsWith(" passed\n")

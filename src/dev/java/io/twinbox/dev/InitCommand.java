@@ -6,6 +6,7 @@ import io.twinbox.dev.deploy.Templates;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +82,12 @@ final class InitCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--google-project and --region take ids, such as my-project and europe-west1.");
     }
-    templates.writeProject();
+    try {
+      templates.writeProject();
+    } catch (AccessDeniedException e) {
+      throw new IllegalStateException(
+          "You have no permission to write %s. Choose another folder.".formatted(e.getFile()));
+    }
     templates.writeTopic();
     templates.writeConsumer();
     Deployment deployment = new Deployment(templates);

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -43,8 +44,10 @@ final class BackfillCommand implements Runnable {
   private String step;
 
   private final Consumer<String[]> application;
+  private final Environment environment;
 
-  BackfillCommand(Consumer<String[]> application) {
+  BackfillCommand(Environment environment, Consumer<String[]> application) {
+    this.environment = environment;
     this.application = application;
   }
 
@@ -54,6 +57,10 @@ final class BackfillCommand implements Runnable {
     if (step != null && !Input.STEP.matcher(step).matches()) {
       throw new ParameterException(
           spec.commandLine(), "--step must be a number with a unit (s, m, h, d), such as 1d");
+    }
+    if (environment.getProperty("topic.name", "").isEmpty()) {
+      throw new IllegalStateException(
+          "No topic is selected. Add --topic=NAME, or run this in the topic's folder.");
     }
     List<String> settings =
         new ArrayList<>(

@@ -111,7 +111,8 @@ public final class Commands {
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
     LocalRunSettings run = new LocalRunSettings(environment, local);
-    line.addSubcommand(new BackfillCommand(settings -> application.accept(run.addTo(settings))));
+    line.addSubcommand(
+        new BackfillCommand(environment, settings -> application.accept(run.addTo(settings))));
     line.addSubcommand(new RehearseCommand(environment));
     line.addSubcommand(new ReconcileCommand(environment, local));
     line.addSubcommand(new RestoreCommand(environment));

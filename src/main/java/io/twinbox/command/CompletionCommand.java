@@ -14,6 +14,8 @@ final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    spec.commandLine().getOut().println(AutoComplete.bash("twinbox", spec.root().commandLine()));
+    String script = AutoComplete.bash("twinbox", spec.root().commandLine());
+    // Lets bash complete file names wherever the script has no suggestion.
+    spec.commandLine().getOut().println(script.replace("compopt +o default", "compopt -o default"));
   }
 }

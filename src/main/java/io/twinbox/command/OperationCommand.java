@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Lines;
+import io.twinbox.command.cli.Selector;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.command.cli.Target;
 import io.twinbox.command.cli.Target.Side;
@@ -131,6 +132,11 @@ final class OperationCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, SQLException {
+    if (!file.isBuiltIn() && Selector.isRecorded(environment)) {
+      throw new IllegalArgumentException(
+          "%s is this folder's own operation, so it cannot run with %s."
+              .formatted(file.name(), Selector.options(environment)));
+    }
     ParseResult given = spec.commandLine().getParseResult();
     Map<String, String> arguments = new HashMap<>();
     for (SqlFile.Field field : file.fields()) {

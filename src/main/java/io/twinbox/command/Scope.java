@@ -81,6 +81,18 @@ final class Scope {
         rows, List.of(), false, false, false, leftOut == null ? null : leftOut + rows.size(), null);
   }
 
+  /** The operation event has a row even for an id that it does not find. */
+  private static boolean hasFoundAll(Result result) {
+    return !result.rows().isEmpty()
+        && result.rows().stream()
+            .noneMatch(
+                row ->
+                    row.containsKey("outbox")
+                        && row.get("topic") == null
+                        && row.get("dead_letter") == null
+                        && row.get("applied_at") == null);
+  }
+
   /** Returns what a reader has to know about this result, or null. */
   String note(Result result, Map<String, String> arguments) {
     if (!file.isBuiltIn() || isForEachTopic()) {
@@ -89,7 +101,7 @@ final class Scope {
       return Selector.options(settings) == null || !file.fields().isEmpty()
           ? null
           : file.name() + " always covers the whole database.";
-    } else if (!result.rows().isEmpty()
+    } else if (hasFoundAll(result)
         || (file.name().equals("audit") && arguments.get("ids") == null)) {
       return null;
     } else if (!file.sql().contains(":topic")) {

@@ -12,7 +12,6 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Runs a command line that has --topic or --consumer. It is parsed a second time with the selected
@@ -50,9 +49,9 @@ final class SelectedRun {
 
   /** An unknown command may be an operation of the selected folder. */
   OptionalInt retry(ParameterException mistake) {
-    boolean isUnknown =
-        mistake instanceof UnmatchedArgumentException && mistake.getCommandLine().equals(line);
-    if (!isUnknown || Selector.options(environment) != null) {
+    if (!mistake.getCommandLine().equals(line)
+        || line.getParseResult().unmatched().isEmpty()
+        || Selector.options(environment) != null) {
       return OptionalInt.empty();
     }
     localRun.find(line.getParseResult());
@@ -67,12 +66,13 @@ final class SelectedRun {
       String applied = Selector.options(environment);
       if (applied != null && !applied.equals(wanted.toString())) {
         throw new IllegalArgumentException(
-            "This operation has a parameter of its own that is called topic or consumer. Run it in its folder.");
+            "This operation has a parameter of its own that is called topic or consumer. To select its folder, put the option before the operation's name.");
       }
       ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
       if (applied != null
           || wanted.isEmpty()
-          || (parsed.hasSubcommand() && command.isUsageHelpRequested())) {
+          || command.isUsageHelpRequested()
+          || (!parsed.hasSubcommand() && parsed.unmatched().isEmpty())) {
         return OptionalInt.empty();
       }
       if (parsed.hasSubcommand()) {

@@ -114,6 +114,9 @@ class SelectionTest extends CommandTestBase {
         .contains("one name");
     assertThat(refusal("--consumer=audit restore")).contains("restore --help");
     assertThat(refusal("check topics --consumer=audit")).contains("not both");
+    assertThat(refusal(replay + "--topic=stock --ids=stored:1")).contains("add --consumer");
+    assertThat(refusal("produce-clear-rejects --consumer=audit --reason=INC-7"))
+        .contains("give --topic");
     deadLetter("audit");
     assertThat(refusal(replay + "--consumer=audit"))
         .contains("the database also has a consumer audit");
@@ -124,9 +127,15 @@ class SelectionTest extends CommandTestBase {
   void inAPodOtherConsumersHaveTheTopicAndKeyThatTheyHaveRecorded() throws IOException {
     moveToAPod();
     assertThat(rows("who --consumer mail", "who")).containsExactly("mails|mail|attributes.mail_id");
-    assertThat(rows("who --consumer orders-audit", "who"))
-        .containsExactly("orders|orders-audit|payload.id");
-    assertThat(rows("who --topic stock", "who")).containsExactly("stock||attributes.outbox_id");
+    jdbc.execute(
+        "UPDATE transactional_inbox_dead_letter SET idempotency_key = NULL, payload = '{\"id\": \"A-1\"}'");
+    repair("inbox-assign-key --consumer orders-audit");
+    assertThat(rows("inbox-dead --consumer orders-audit", "key")).containsExactly("A-1");
+    assertThat(rows("failures --consumer stock-ledger", "name")).containsExactly("stock-ledger");
+    assertThat(rows("failures --topic stock", "name")).containsExactly("stock-ledger");
+
+    assertThat(refusal("who --consumer orders-audit")).contains("own operation");
+    assertThat(refusal("reconcile --topic mails")).contains("needs the folder");
     for (String command : List.of("inbox-history", "reconcile", "check")) {
       assertThat(refusal(command + " --consumer orders-audit")).contains("needs the folder");
     }
@@ -149,6 +158,8 @@ class SelectionTest extends CommandTestBase {
     Files.writeString(
         audit.resolve("who.operation.sql"), WHO.replace("\n", "\n-- @consumer=  A customer\n"));
     assertThat(refusal("who --consumer audit")).contains("parameter of its own");
+    assertThat(rows("--consumer audit who --consumer C-1", "who"))
+        .containsExactly("orders|C-1|payload.id");
     settings.put("twinbox.topic-dir", audit.toString());
     assertThat(rows("who --consumer C-1", "who")).containsExactly("orders|C-1|payload.id");
   }
@@ -170,7 +181,8 @@ class SelectionTest extends CommandTestBase {
     assertThat(err.toString()).contains("only the consumer orders-audit");
     assertThat(rows("payload --id INV-1")).isEmpty();
     assertThat(err.toString()).contains("No topic is selected");
-    assertThat(rows("event --ids INV-1", "outbox").get(0)).contains("--topic");
+    assertThat(rows("event --ids INV-1 --consumer audit", "topic")).containsExactly("null");
+    assertThat(err.toString()).contains("only the topic orders");
   }
 
   @Test

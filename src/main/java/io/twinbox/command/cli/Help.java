@@ -94,8 +94,8 @@ public final class Help implements Runnable {
     groups.forEach((heading, rows) -> text.append("%n%s:%n%s".formatted(heading, rows)));
     return text
         + (all
-            ? "\nWithout a command, the jar runs the route sets that TWINBOX_ROUTES names.\n"
-            : "\ntwinbox help all         lists every command, including your own operations\n")
+            ? "\nWithout a command, Twinbox runs the route sets in TWINBOX_ROUTES, as pods do.\n"
+            : "\ntwinbox help all         lists every command, and this folder's operations\n")
         + """
         twinbox COMMAND --help   shows a command's options, and an example
         twinbox --version        shows the version

@@ -89,6 +89,7 @@ public final class Input {
       List<String> suggestions = unmatched.getSuggestions();
       if (command.getParent() == null && !first.startsWith("-")) {
         problem = "Unknown command " + first;
+        remedy = "See twinbox help all. For a folder's own operation, add --topic or --consumer.";
       } else if (!unmatched.isUnknownOption()) {
         problem = "Unexpected argument '%s'".formatted(first);
         remedy = "Put a value that contains spaces in quotes.";

@@ -1,5 +1,6 @@
 package io.twinbox.command.cli;
 
+import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.nio.file.Path;
@@ -51,6 +52,17 @@ public final class NamedFolders {
       hasOverriddenNames |= !own.equals(actual);
       folders.add(own);
     }
+  }
+
+  boolean hasOverriddenNames() {
+    return hasOverriddenNames;
+  }
+
+  /** A folder whose settings cannot be read has no names, and would seem not to exist. */
+  void requireValid(String folderName) {
+    folders.stream()
+        .filter(it -> (it.topic + it.consumer).isEmpty() && Folders.name(it.dir).equals(folderName))
+        .forEach(it -> SettingsCheck.requireValidFile(TopicSettings.read(it.dir, Map.of())));
   }
 
   /** Returns the folders that fit best. A full name counts for more than a folder's name. */

@@ -30,7 +30,7 @@ public record Selection(String topic, String consumer) {
                 .paramLabel("NAME")
                 .descriptionKey(MARK)
                 .description(
-                    "Run as in the folder of this %s. Give its name, or that of its folder"
+                    "Select this %s, by its full name or its folder's name"
                         .formatted(name.substring(2)))
                 .hidden(isHidden)
                 .build());

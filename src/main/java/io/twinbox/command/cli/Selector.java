@@ -31,6 +31,10 @@ public final class Selector {
   /** These write a message's key. With the wrong one, an event could take effect twice. */
   private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
 
+  /** A consumer's settings lack the source of its topic's query. */
+  private static final Set<String> NEED_SOURCE =
+      Set.of("backfill", "produce-clear-rejects", "produce-set-watermark");
+
   private static final String OPTIONS = "selection.options";
   private static final String START = "selection.start";
   private static final String IS_RECORDED = "selection.is-recorded";
@@ -64,28 +68,35 @@ public final class Selector {
   }
 
   public Environment settings() throws SQLException {
+    project.requireValid(name);
     List<Named> found = project.find(wanted);
     if (found.size() > 1) {
       throw new IllegalArgumentException(
-          "%s fits several folders: %s. Give the full name, or run the command in one of them."
+          "%s fits several folders: %s. Give the full name, or run the command in its folder without this option."
               .formatted(
                   wanted,
                   found.stream()
                       .map(it -> "%s (%s)".formatted(nameOf.apply(it), it.dir()))
                       .collect(Collectors.joining(", "))));
     } else if (found.size() == 1) {
+      // These commands read each folder's settings themselves, with the variables.
+      if (needsFolder() && project.hasOverriddenNames()) {
+        throw new IllegalArgumentException(
+            "TOPIC_NAME or TWINBOX_CONSUMER is set, and would apply to every folder that %s reads. Unset it, or leave out %s."
+                .formatted(command, wanted));
+      }
       requireNoNamesake(found.get(0));
       return settings(found.get(0), Map.of());
     }
     Named own = Named.of(start);
     boolean isOwn = nameOf.apply(own).equals(name) && hasWantedTopic(own.topic());
-    // In a consumer's pod, --topic must not leave that consumer selected for a repair.
-    if (isOwn && (wanted.consumer() != null || own.isTopic() || needsFolder())) {
+    // In a consumer's pod, --topic must not leave that consumer selected.
+    if (isOwn && (wanted.consumer() != null || own.isTopic())) {
       return settings(own, Map.of());
     }
     if (needsFolder()) {
       throw new IllegalArgumentException(
-          "%s needs the folder of the %s, which is not here. Run it in that %s's project or pod.%s"
+          "%s needs the folder of the %s, which is not here. Check the name, or run it in that %s's project or pod.%s"
               .formatted(command, describe(), kind, choices(Stream.of(nameOf.apply(own)))));
     }
     return recordedSettings(own.dir());
@@ -159,6 +170,16 @@ public final class Selector {
   }
 
   private Environment settings(Named folder, Map<String, Object> others) {
+    // Without a consumer, these would take the messages of every topic.
+    if (folder.consumer().isEmpty() && command.matches("(inbox|call)-.*")) {
+      throw new IllegalArgumentException(
+          "%s is about one consumer, so add --consumer. To see what is stuck at each, run: %s failures %s"
+              .formatted(command, Shell.program(), wanted));
+    }
+    if (!folder.isTopic() && NEED_SOURCE.contains(command)) {
+      throw new IllegalArgumentException(
+          "%s is about a topic's query, so give --topic instead of --consumer.".formatted(command));
+    }
     Map<String, Object> names = new HashMap<>(others);
     names.put("twinbox.topic-dir", folder.dir().toString());
     names.put("topic.name", folder.topic());

@@ -150,7 +150,9 @@ public final class CallSettleCommand implements Callable<Integer> {
       print(
           "Calls in doubt:",
           outcomes,
-          ids == null ? "No call is in doubt." : "None of these calls is in doubt.");
+          (ids == null ? "No call is in doubt." : "None of these calls is in doubt.")
+              + " This covers only the consumer %s. The command doubts covers all of them."
+                  .formatted(consumer));
       if (!commit.isConfirmed() && !outcomes.isEmpty()) {
         printNextStep(consumer, outcomes);
       }
