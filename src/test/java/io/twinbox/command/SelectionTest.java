@@ -101,6 +101,15 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
+  void aBrokenFolderStopsOnlyTheCommandsThatSelectIt() throws IOException {
+    folder("project/topics/stock/broken", "spring.config.import=file:missing.properties");
+    repair("inbox-replay --consumer audit");
+    assertThat(replayed()).containsExactly("orders-audit");
+    assertThat(commit("inbox-replay --consumer broken")).isOne();
+    assertThat(err.toString()).contains("missing.properties");
+  }
+
+  @Test
   void anUnclearSelectionIsRefused() {
     String replay = "inbox-replay --reason=INC-7 --yes ";
     assertThat(refusal(replay + "--consumer=ledger"))

@@ -41,17 +41,26 @@ public final class NamedFolders {
     for (Path dir :
         Folders.in(Folders.project(start).map(top -> top.resolve("topics")).stream().toList())) {
       Path shown = dir.getParent().startsWith(here) ? here.relativize(dir) : dir;
-      Environment settings = TopicSettings.read(shown, Map.of());
-      Named actual = Named.of(settings);
-      // A variable such as TWINBOX_CONSUMER would give every folder the same name.
-      Named own =
-          new Named(
-              shown,
-              TopicSettings.inFiles(settings, "topic.name").orElse(actual.topic),
-              TopicSettings.inFiles(settings, "twinbox.consumer").orElse(""));
-      hasOverriddenNames |= !own.equals(actual);
-      folders.add(own);
+      try {
+        add(shown);
+      } catch (RuntimeException e) {
+        // One broken folder must not stop a repair of the others. See requireValid.
+        folders.add(new Named(shown, "", ""));
+      }
     }
+  }
+
+  private void add(Path dir) {
+    Environment settings = TopicSettings.read(dir, Map.of());
+    Named actual = Named.of(settings);
+    // A variable such as TWINBOX_CONSUMER would give every folder the same name.
+    Named own =
+        new Named(
+            dir,
+            TopicSettings.inFiles(settings, "topic.name").orElse(actual.topic),
+            TopicSettings.inFiles(settings, "twinbox.consumer").orElse(""));
+    hasOverriddenNames |= !own.equals(actual);
+    folders.add(own);
   }
 
   boolean hasOverriddenNames() {
