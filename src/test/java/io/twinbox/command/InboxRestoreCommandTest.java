@@ -261,4 +261,21 @@ class InboxRestoreCommandTest extends CommandTestBase {
 
     assertThat(err.toString()).contains("is the folder of the consumer mail");
   }
+
+  @Test
+  void aSelectedConsumersCallsAreInDoubtEvenInAPodThatMakesNone() {
+    // Only a variable names this pod's consumer, so its files could be anybody's.
+    settings.put("twinbox.consumer", "mail");
+    jdbc.execute(
+        """
+        INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', 'attributes.outbox_id');
+        INSERT INTO transactional_inbox_consumer (consumer, subscription, seen_at, repeat_call)
+        VALUES ('ledger', 's', now() - interval '3 days', '23 hours')
+        """);
+    published("charged", null, 40);
+
+    repair(RESTORE + " --consumer=ledger --stopped=" + hoursAgo(1));
+
+    assertThat(stored("state, call_state")).containsExactly("charged: dead: unknown");
+  }
 }
