@@ -5,6 +5,7 @@
 #
 # Optional: SUBSCRIPTION, DATASET that query.sql reads, DATABASE (twinbox), NAMESPACE of the pods (twinbox), DRY_RUN=1 to only print the
 # commands, and ORDERED=1 to deliver messages with an ordering key in order, which can only be chosen for a new subscription.
+# RETENTION (7d) is how long the subscription keeps a message. Give it the value of twinbox.subscription.retention each time.
 # RECONCILE=1 adds the account of the nightly reconcile, which reads DATASET if that is set.
 set -euo pipefail
 
@@ -74,7 +75,7 @@ create gcloud pubsub topics create "$TOPIC"
 if [[ -n $SUBSCRIPTION ]]; then
   create gcloud pubsub subscriptions create "$SUBSCRIPTION" --topic="$TOPIC" ${ORDERED:+--enable-message-ordering}
   # The inbox gives up on a message after 10 failures (twinbox.consume.max-attempts), long before Pub/Sub does.
-  run gcloud pubsub subscriptions update "$SUBSCRIPTION" --expiration-period=never --message-retention-duration=7d \
+  run gcloud pubsub subscriptions update "$SUBSCRIPTION" --expiration-period=never --message-retention-duration="${RETENTION:-7d}" \
     --ack-deadline=60 --min-retry-delay=10s --max-retry-delay=600s --dead-letter-topic="$TOPIC-dead" --max-delivery-attempts=100
 fi
 

@@ -3,6 +3,14 @@
 
 -- TABLES
 
+-- How many new events the next run may queue, despite twinbox.produce.max-events.
+CREATE TABLE produce_allowance (
+  topic_name text COLLATE "C" NOT NULL,
+  source text COLLATE "C" NOT NULL,
+  events bigint NOT NULL,
+  CONSTRAINT produce_allowance_pkey PRIMARY KEY (topic_name, source)
+);
+
 -- Events seen again under the same key with a different payload. They are not sent again.
 CREATE TABLE produce_changed (
   id uuid NOT NULL,
@@ -21,6 +29,17 @@ CREATE TABLE produce_changed (
 );
 CREATE INDEX produce_changed_open ON produce_changed (topic_name) WHERE accepted_hash IS DISTINCT FROM payload_hash;
 CREATE TRIGGER produce_changed_again BEFORE UPDATE ON produce_changed FOR EACH ROW WHEN (old.payload_hash <> new.payload_hash) EXECUTE FUNCTION produce_changed_again();
+
+-- What each query of the command preview has cost.
+CREATE TABLE produce_preview (
+  id uuid NOT NULL,
+  topic_name text COLLATE "C" NOT NULL,
+  source text COLLATE "C" NOT NULL,
+  started_at timestamptz NOT NULL DEFAULT now(),
+  max_bytes_billed bigint NOT NULL,
+  bytes_billed bigint,
+  CONSTRAINT produce_preview_pkey PRIMARY KEY (id)
+);
 
 -- Rows of a query that Pub/Sub would reject, with the reason.
 CREATE TABLE produce_reject (
@@ -135,6 +154,24 @@ CREATE TABLE pubsub_outbox_queue (
 CREATE INDEX pubsub_outbox_queue_by_key ON pubsub_outbox_queue (topic_name, ordering_key, seq) WHERE ordering_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_queue_by_key_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NOT NULL AND due_at < 'infinity'::timestamp with time zone;
 CREATE INDEX pubsub_outbox_queue_by_time ON pubsub_outbox_queue (topic_name, due_at) WHERE ordering_key IS NULL;
+
+-- The events of outbox_schedule. dispatch moves each into the outbox when it is due.
+CREATE TABLE pubsub_outbox_scheduled (
+  seq bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
+  id uuid NOT NULL,
+  topic_name text COLLATE "C" NOT NULL,
+  source text NOT NULL,
+  event_key text NOT NULL,
+  payload bytea NOT NULL,
+  attributes jsonb NOT NULL,
+  ordering_key text,
+  due_at timestamptz NOT NULL,
+  scheduled_at timestamptz NOT NULL DEFAULT now(),
+  CONSTRAINT pubsub_outbox_scheduled_pkey PRIMARY KEY (id),
+  CONSTRAINT pubsub_outbox_scheduled_source_not_blank CHECK (btrim(source) <> ''::text)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+CREATE INDEX pubsub_outbox_scheduled_by_key ON pubsub_outbox_scheduled (ordering_key, due_at, seq) WHERE ordering_key IS NOT NULL;
+CREATE INDEX pubsub_outbox_scheduled_by_time ON pubsub_outbox_scheduled (topic_name, due_at, seq);
 
 -- The pairs of totals that a consumer's maintain has found in its folder.
 CREATE TABLE reconcile_pair (
@@ -264,6 +301,8 @@ CREATE TABLE transactional_inbox_consumer (
   key_suffix text,
   -- The route_version that has this suffix. Pods of 0.7.0 record only the version.
   key_suffix_route text,
+  -- The longest twinbox.subscription.retention that it has had.
+  longest_retention interval NOT NULL DEFAULT '7 days'::interval,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
@@ -637,7 +676,7 @@ SELECT topic_name,
 FROM pubsub_outbox_queue
 GROUP BY topic_name;
 
--- Every event with its state: due, waiting for its next attempt, dead, published or discarded.
+-- Every event with its state: scheduled, due, waiting for its next attempt, dead, published or discarded.
 CREATE VIEW pubsub_outbox_status AS
 SELECT id,
        coalesce(event.topic_name, done.topic_name) AS topic_name,
@@ -668,7 +707,11 @@ SELECT id,
        CAST(NULL AS text) AS discarded_by
 FROM pubsub_outbox AS event
 FULL JOIN pubsub_outbox_done AS done USING (id)
-LEFT JOIN pubsub_outbox_queue AS queue USING (seq);
+LEFT JOIN pubsub_outbox_queue AS queue USING (seq)
+UNION ALL
+SELECT id, topic_name, source, ordering_key, NULL, 'scheduled', due_at, 0, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
+FROM pubsub_outbox_scheduled AS s
+WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
 -- The differences that no later run has covered and found balanced, and that no operator has accepted.
 CREATE VIEW reconcile_open AS
@@ -851,7 +894,7 @@ FROM twinbox_pause AS p;
 
 -- inbox_doubt_until(its_consumer text) RETURNS timestamptz
 --   Events from before this time are in doubt. NULL if there was no restore, or the consumer began long after it.
---   Defined in V41.
+--   Defined in V41, V47.
 
 -- inbox_erase_discarded(its_consumer text, retention interval) RETURNS bigint
 --   Erases a batch of messages that were discarded longer ago than the retention.
@@ -986,13 +1029,17 @@ FROM twinbox_pause AS p;
 --   The attributes that are sent: those that are not NULL.
 --   Defined in V5, V10.
 
+-- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
+--   For an event that is known already. If its payload has changed, that is reported but not sent.
+--   Defined in V47.
+
 -- outbox_dead(topic text DEFAULT NULL::text, error_like text DEFAULT NULL::text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100) RETURNS TABLE(id uuid, topic_name text, ordering_key text, blocked bigint, dead_at timestamptz, attempts integer, last_error text, created_at timestamptz, payload_bytes integer, attributes jsonb)
 --   Defined in V5.
 
 -- outbox_discard(ids uuid[], reason text) RETURNS bigint
---   Discards events that are dead, due or waiting. They are never published, even if they are read or put again.
+--   Discards events that are dead, due, waiting or scheduled. They are never published, even if they are read or put again.
 -- outbox_discard(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 1000, who text DEFAULT NULL::text) RETURNS TABLE(discarded bigint, more boolean)
---   Defined in V4, V5.
+--   Defined in V4, V5, V47.
 
 -- outbox_discard_ids(ids uuid[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
@@ -1001,9 +1048,13 @@ FROM twinbox_pause AS p;
 --   The attribute of an event that may have been sent before, at this time or later. None for NULL.
 --   Defined in V41.
 
+-- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
+--   The first step of discarding or erasing events. It waits for a dispatcher that is moving one of them into the outbox.
+--   Defined in V47.
+
 -- outbox_erase_event(event uuid) RETURNS void
 --   A step of twinbox_erase.
---   Defined in V10.
+--   Defined in V10, V47.
 
 -- outbox_event_id(topic text, source text, event_key text) RETURNS uuid
 --   The id of an event that has a key of its own. The same event has the same id, whenever and wherever it is read.
@@ -1012,7 +1063,7 @@ FROM twinbox_pause AS p;
 -- outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean) RETURNS TABLE(key text, event uuid)
 --   The events that have these keys for a consumer with its own twinbox.consume.key: erased ones and, with read_payloads,
 --   those that one scan of the topic finds.
---   Defined in V28.
+--   Defined in V28, V47.
 
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
 --   The events for a list of ids, event keys and groups of failures. name is the id or, if there is none, what was given.
@@ -1030,13 +1081,18 @@ FROM twinbox_pause AS p;
 --   The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
 --   Defined in V28.
 
+-- outbox_move_due(topic text) RETURNS boolean
+--   Moves a batch of a topic's scheduled events that are due into the outbox, and returns whether there may be more. It
+--   passes over an event that another transaction holds up, and over the later ones of its ordering key.
+--   Defined in V47.
+
 -- outbox_new_id() RETURNS uuid
 --   The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
 --   Defined in V1.
 
 -- outbox_origin(event uuid, OUT topic_name text, OUT source text) RETURNS record
 --   The topic and source of an event. NULL if this outbox has never had it.
---   Defined in V28.
+--   Defined in V28, V47.
 
 -- outbox_put(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 -- outbox_put(topic text, payload bytea, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
@@ -1054,7 +1110,7 @@ FROM twinbox_pause AS p;
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   outbox_put for a text payload, which is sent as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   Defined in V1, V5, V10, V17.
+--   Defined in V1, V5, V10, V17, V47.
 
 -- outbox_put_accept_maps() RETURNS void
 --   Replaces the forms of outbox_put, once, if an administrator has created the casts of sql/upgrade/outbox-put-maps.sql.
@@ -1081,9 +1137,45 @@ FROM twinbox_pause AS p;
 -- outbox_republish_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint)
 --   Defined in V5.
 
+-- outbox_schedule(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload bytea, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   Emits an event at due_at, if the caller's transaction commits, and returns its id. Of several calls with the same
+--   event_key, the first counts.
+-- outbox_schedule(topic text, payload bytea, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload json, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload json, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload json, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload jsonb, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload jsonb, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload jsonb, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload text, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
+--   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Defined in V47.
+
+-- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
+--   The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
+--   That includes one that was scheduled again during the hold, because its first due_at may have been earlier.
+--   Defined in V47.
+
 -- produce_accept_changed(ids uuid[], reason text) RETURNS bigint
 --   Accepts that the changed payloads of these events were not sent. It sends nothing.
 --   Defined in V33.
+
+-- produce_allow(its_topic text, its_source text, its_events bigint, reason text) RETURNS bigint
+--   Lets the next run of a source queue this many new events, even if that exceeds twinbox.produce.max-events.
+--   Defined in V47.
 
 -- produce_billed_today(topic text, source text) RETURNS bigint
 --   How many bytes the runs of a source may have been billed for since midnight UTC.
@@ -1110,10 +1202,18 @@ FROM twinbox_pause AS p;
 --   row must not fail its page.
 --   Defined in V3.
 
+-- produce_known(event uuid) RETURNS TABLE(known_hash bytea)
+--   The hash of the payload with which an event was first queued. NULL for a new event.
+--   Defined in V47.
+
 -- produce_recall_names(its_topic text, its_source text, query_hash text) RETURNS void
 --   Runs before twinbox_use_names. A topic that has read its source before stays accepted, and a query counts as used by all
 --   topics that have read that source.
 --   Defined in V27.
+
+-- produce_record_preview(its_id uuid, its_topic text, its_source text, max_bytes bigint, bytes bigint) RETURNS void
+--   Records what a query of preview has cost, as far as that is known by now.
+--   Defined in V47.
 
 -- produce_record_tables(its_topic text, its_source text, its_tables text[]) RETURNS void
 --   Records the tables of a query when its produce starts.
@@ -1131,6 +1231,10 @@ FROM twinbox_pause AS p;
 --   Runs before twinbox_use_names. Returns the topics that have used this query or source, unless they are known to read
 --   other tables. If none is left, the topic may use the query.
 --   Defined in V39.
+
+-- produce_since(beginning timestamptz, watermark timestamptz, lookback interval) RETURNS timestamptz
+--   Where a run starts to read. The lookback finds rows that appeared late, but nothing before the beginning.
+--   Defined in V47.
 
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
 --   Defined in V5.
@@ -1175,9 +1279,9 @@ FROM twinbox_pause AS p;
 --   Defined in V33, V40.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
---   The events that a consumer has still to apply, as far as this database knows: queued, in Pub/Sub or stored. One is stuck
---   if it, or another of its ordering key, is dead or has failed three times.
---   Defined in V32.
+--   The events that a consumer has still to apply, as far as this database knows: due, queued, in Pub/Sub or stored. One is
+--   stuck if it, or another of its ordering key, is dead or has failed three times.
+--   Defined in V32, V47.
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.
@@ -1193,7 +1297,7 @@ FROM twinbox_pause AS p;
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
 --   says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
---   Defined in V41, V43.
+--   Defined in V41, V43, V47.
 
 -- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
 --   Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
@@ -1249,7 +1353,7 @@ FROM twinbox_pause AS p;
 
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
 --   Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
---   Defined in V38.
+--   Defined in V38, V47.
 
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
 --   Returns the consumer's pause, and makes twinbox_resume wait until this transaction has ended.

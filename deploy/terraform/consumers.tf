@@ -9,7 +9,7 @@ resource "google_pubsub_subscription" "consumer" {
   enable_message_ordering    = each.value.ordered
   filter                     = each.value.filter
   ack_deadline_seconds       = 60
-  message_retention_duration = "${7 * 86400}s"
+  message_retention_duration = "${each.value.retention_days * 86400}s"
 
   # Never.
   expiration_policy {

@@ -57,6 +57,8 @@ variable "consumers" {
     # Pub/Sub cannot change these two later.
     ordered = optional(bool, true)
     filter  = optional(string)
+    # How long Pub/Sub keeps a message. Set twinbox.subscription.retention in its folder to the same number of days.
+    retention_days = optional(number, 7)
     # What its *.totals.bigquery.sql read, each as DATASET or PROJECT.DATASET. With any, it has a nightly reconcile.
     reconcile_datasets = optional(set(string), [])
     # Gives it a nightly reconcile without datasets, for pairs of totals that are all in PostgreSQL.
@@ -67,6 +69,11 @@ variable "consumers" {
   validation {
     condition     = alltrue([for name in keys(var.consumers) : can(regex("^[a-z][a-z0-9-]{0,20}$", name))])
     error_message = "A key of consumers begins the names of service accounts, so it must have at most 21 lower-case letters, digits and hyphens. Choose a shorter one, and set subscription to the name in Pub/Sub."
+  }
+
+  validation {
+    condition     = alltrue([for consumer in values(var.consumers) : contains(range(1, 32), consumer.retention_days)])
+    error_message = "A consumer's retention_days must be a whole number from 1 to 31."
   }
 }
 

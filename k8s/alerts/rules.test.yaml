@@ -9,6 +9,8 @@ tests:
         values: 0x10 3600x90
       - series: pubsub_googleapis_com:subscription_oldest_unacked_message_age{subscription_id="invoices-ledger"}
         values: 0x10 3600x90
+      - series: twinbox_scheduled_overdue_seconds{topic="reminders"}
+        values: 0x10 3600x90
       - series: twinbox_pubsub_up{topic="invoices"}
         values: 1x10 0x90
       # Seconds since 1970, which is when this test starts.
@@ -65,6 +67,7 @@ tests:
         eval_time: 90m
         exp_samples:
           - {labels: '{alertname="TwinboxOutboxDelayed"}', value: 1}
+          - {labels: '{alertname="TwinboxScheduledOverdue"}', value: 1}
           - {labels: '{alertname="TwinboxSubscriptionDelayed"}', value: 1}
           - {labels: '{alertname="TwinboxPubSubDown"}', value: 1}
           - {labels: '{alertname="TwinboxCallsFailing"}', value: 1}

@@ -17,6 +17,13 @@ spec:
             severity: critical
           annotations:
             summary: 'Events of topic {{ $labels.topic }} have been waiting to be published for {{ $value | humanizeDuration }}'
+        - alert: TwinboxScheduledOverdue
+          expr: max by (topic) (twinbox_scheduled_overdue_seconds) > 300
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: 'Scheduled events of topic {{ $labels.topic }} are overdue by {{ $value | humanizeDuration }}'
         # Cloud Monitoring's own metrics of Pub/Sub, which PromQL in Google Cloud can read without an exporter.
         - alert: TwinboxSubscriptionDelayed
           expr: max by (subscription_id) (pubsub_googleapis_com:subscription_oldest_unacked_message_age) > 600
@@ -50,7 +57,7 @@ spec:
             severity: critical
           annotations:
             summary: 'Source {{ $labels.source }} is not being read'
-        # Pub/Sub drops a message after 7 days.
+        # Pub/Sub drops a message after its subscription's retention, which may be as short as a day.
         - alert: TwinboxPaused
           expr: max by (part, name) (twinbox_pause_age_seconds) > 4 * 3600
           labels:

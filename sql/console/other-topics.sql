@@ -1,7 +1,8 @@
--- Lists the other topics of this database: those with a maintain, with events in the queue, or with a consumer that has stored messages.
+-- Lists the other topics of this database: those with a maintain, with events that are queued or due, or with a consumer that has stored messages.
 SELECT topic
 FROM (SELECT topic_name FROM twinbox_retention
       UNION SELECT topic_name FROM pubsub_outbox_queue
+      UNION SELECT topic_name FROM pubsub_outbox_scheduled WHERE due_at <= now()
       UNION SELECT value FROM twinbox_name
             WHERE setting = 'topic.name' AND EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = used_by AND discarded_at IS NULL)
      ) AS known (topic)

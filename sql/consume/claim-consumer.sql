@@ -1,11 +1,12 @@
 -- Keeps the consumer's name for this process's subscription, unless processes of another one have used it during the last minute.
--- Also records its call, because the command restore cannot see its folder. Its versions are NULL until the folder is loaded.
-INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at, repeat_call, route_version, files_version, call_changed_at)
-VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now())
+-- Also records its call and its retention, because the command restore cannot see its folder. Its versions are NULL until the folder is loaded.
+INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at, repeat_call, route_version, files_version, call_changed_at, longest_retention)
+VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now(), make_interval(days => ?))
 ON CONFLICT ON CONSTRAINT transactional_inbox_consumer_pkey
 DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at = now(),
               returned_at = CASE WHEN known.seen_at < now() - interval '1 minute' THEN now() ELSE known.returned_at END,
               repeat_call = excluded.repeat_call,
+              longest_retention = greatest(known.longest_retention, excluded.longest_retention),
               route_version = coalesce(excluded.route_version, known.route_version),
               files_version = CASE WHEN excluded.route_version IS NULL THEN known.files_version ELSE excluded.files_version END,
               call_changed_at = CASE WHEN excluded.route_version IS NOT NULL

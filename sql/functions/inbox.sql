@@ -196,7 +196,7 @@ AS $$
 BEGIN
   RETURN (SELECT max(doubt_until)
           FROM twinbox_restore
-          WHERE NOT EXISTS (SELECT FROM transactional_inbox_consumer WHERE consumer = its_consumer AND began_at > doubt_until + interval '7 days'));
+          WHERE NOT EXISTS (SELECT FROM transactional_inbox_consumer WHERE consumer = its_consumer AND began_at > doubt_until + longest_retention));
 END
 $$;
 

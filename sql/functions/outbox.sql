@@ -25,6 +25,32 @@ IMMUTABLE
 PARALLEL SAFE
 RETURN coalesce(nullif(jsonb_strip_nulls(attributes), 'null'), '{}');
 
+-- ==== outbox_compare_payload
+-- For an event that is known already. If its payload has changed, that is reported but not sent.
+
+CREATE OR REPLACE FUNCTION outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea)
+RETURNS void
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  INSERT INTO produce_changed AS changed (id, topic_name, source, event_key, known_hash, payload_hash)
+  SELECT event_id, topic, its_source, its_key, known.hash, substr(sha256(its_payload), 1, 16)
+  FROM (SELECT payload_hash AS hash FROM pubsub_outbox WHERE id = event_id
+        UNION ALL
+        SELECT payload_hash FROM pubsub_outbox_done WHERE id = event_id
+        UNION ALL
+        SELECT substr(sha256(payload), 1, 16) FROM pubsub_outbox_scheduled WHERE id = event_id
+        LIMIT 1) AS known
+  WHERE known.hash <> substr(sha256(its_payload), 1, 16)
+  ON CONFLICT ON CONSTRAINT produce_changed_pkey
+  DO UPDATE SET payload_hash = excluded.payload_hash, last_seen_at = now(), times_seen = changed.times_seen + 1;
+  IF FOUND THEN
+    RAISE WARNING 'Event % is known with another payload. The new one is not sent.', event_id
+      USING HINT = 'To send a correction, use a new event_key. produce_changed lists this event.';
+  END IF;
+END
+$$;
+
 -- ==== outbox_dead
 
 CREATE OR REPLACE FUNCTION outbox_dead(
@@ -68,7 +94,7 @@ AS $$
 $$;
 
 -- ==== outbox_discard
--- Discards events that are dead, due or waiting. They are never published, even if they are read or put again.
+-- Discards events that are dead, due, waiting or scheduled. They are never published, even if they are read or put again.
 
 CREATE OR REPLACE FUNCTION outbox_discard(ids uuid[], reason text)
 RETURNS bigint
@@ -78,7 +104,7 @@ SET plan_cache_mode TO force_custom_plan
 SECURITY DEFINER
 AS $$
 DECLARE
-  discarded text[];
+  discarded text[] := (SELECT array_agg(id) FROM outbox_drop_scheduled(ids, reason) AS id);
 BEGIN
   WITH changed AS (
     -- Waits for a dispatcher that is publishing the event at the moment.
@@ -95,7 +121,7 @@ BEGIN
     -- A published event that was queued again stays published.
     ON CONFLICT DO NOTHING
   )
-  SELECT array_agg(CAST(id AS text)) INTO discarded FROM changed;
+  SELECT discarded || array_agg(CAST(id AS text)) INTO discarded FROM changed;
   RETURN twinbox_audit_add('outbox_discard', reason, discarded);
 END
 $$;
@@ -118,6 +144,24 @@ LANGUAGE sql
 STABLE
 RETURN jsonb_strip_nulls(jsonb_build_object('outbox_doubt', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')));
 
+-- ==== outbox_drop_scheduled
+-- The first step of discarding or erasing events. It waits for a dispatcher that is moving one of them into the outbox.
+
+CREATE OR REPLACE FUNCTION outbox_drop_scheduled(ids uuid[], reason text)
+RETURNS SETOF text
+LANGUAGE sql
+AS $$
+  WITH dropped AS (
+    DELETE FROM pubsub_outbox_scheduled WHERE id IN (SELECT unnest(ids)) RETURNING *
+  )
+  INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason)
+  SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, '')
+  FROM dropped
+  WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = dropped.id)
+  ON CONFLICT DO NOTHING
+  RETURNING CAST(id AS text)
+$$;
+
 -- ==== outbox_erase_event
 -- A step of twinbox_erase.
 
@@ -126,6 +170,7 @@ RETURNS void
 LANGUAGE plpgsql
 AS $$
 BEGIN
+  PERFORM outbox_drop_scheduled(ARRAY[event], 'erased');
   -- Waits for a dispatcher that is publishing the event.
   DELETE FROM pubsub_outbox_queue WHERE seq = (SELECT seq FROM pubsub_outbox WHERE id = event);
   WITH deleted AS (
@@ -181,7 +226,8 @@ AS $$
   SELECT key, id
   FROM (SELECT id, inbox_message_key(key_parts, payload, CAST(attributes || jsonb_build_object('outbox_id', id) AS json),
                                      CASE WHEN key_parts LIKE '%message-id%' THEN (SELECT message_id FROM pubsub_outbox_done WHERE id = o.id) END)
-        FROM pubsub_outbox AS o
+        FROM (SELECT id, topic_name, payload, attributes FROM pubsub_outbox
+              UNION ALL SELECT id, topic_name, payload, attributes FROM pubsub_outbox_scheduled) AS o
         WHERE read_payloads AND key_parts <> 'attributes.outbox_id' AND keys <> '{}' AND topic_name = topic
         OFFSET 0) AS event (id, key)
   WHERE key IN (SELECT unnest(keys))
@@ -249,6 +295,58 @@ AS $$
   LEFT JOIN pubsub_outbox ON id = event
 $$;
 
+-- ==== outbox_move_due
+-- Moves a batch of a topic's scheduled events that are due into the outbox, and returns whether there may be more. It passes
+-- over an event that another transaction holds up, and over the later ones of its ordering key.
+
+CREATE OR REPLACE FUNCTION outbox_move_due(topic text)
+RETURNS boolean
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+SET lock_timeout TO '50ms'
+-- The statistics may be from a time when the table was empty.
+SET enable_seqscan TO off
+SET enable_sort TO off
+AS $$
+DECLARE
+  -- Each event takes a subtransaction, and more than 64 of those would slow other sessions down.
+  room  int := 60;
+  event pubsub_outbox_scheduled;
+BEGIN
+  -- outbox_schedule has checked them. If outbox_doubt makes one too large, it ends as a dead event.
+  PERFORM set_config('twinbox.checked', 'on', true);
+  FOR event IN SELECT * FROM pubsub_outbox_scheduled WHERE topic_name = topic AND due_at <= now() ORDER BY due_at, seq LOOP
+    IF event.ordering_key IS NOT NULL THEN
+      -- Unlike =, IS NOT DISTINCT FROM keeps the planner from walking through all keys of the topic.
+      CONTINUE WHEN event.id IS DISTINCT FROM (SELECT id FROM pubsub_outbox_scheduled
+                                               WHERE ordering_key = event.ordering_key AND topic_name IS NOT DISTINCT FROM topic
+                                               ORDER BY due_at, seq LIMIT 1);
+    END IF;
+    BEGIN
+      SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event.id FOR UPDATE SKIP LOCKED;
+      CONTINUE WHEN NOT FOUND;
+      -- The lock that outbox_put takes. The result is NULL for an event without an ordering key.
+      CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
+      DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
+      -- reconcile waits for an event from its created_at on, however late it is moved.
+      INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key, created_at)
+      SELECT event.id, topic, event.source, event.payload, doubt || event.attributes, event.ordering_key, greatest(event.due_at, event.scheduled_at)
+      FROM outbox_scheduled_doubt(event.scheduled_at, event.due_at)
+      WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event.id)
+      ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
+      IF NOT FOUND THEN
+        PERFORM outbox_compare_payload(event.id, topic, event.source, event.event_key, event.payload);
+      END IF;
+      room := room - 1;
+    EXCEPTION WHEN lock_not_available THEN
+    END;
+    EXIT WHEN room = 0;
+  END LOOP;
+  RETURN room = 0;
+END
+$$;
+
 -- ==== outbox_new_id
 -- The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
 
@@ -275,6 +373,8 @@ AS $$
   SELECT topic_name, source FROM pubsub_outbox WHERE id = event
   UNION ALL
   SELECT topic_name, source FROM pubsub_outbox_done WHERE id = event
+  UNION ALL
+  SELECT topic_name, source FROM pubsub_outbox_scheduled WHERE id = event
   LIMIT 1
 $$;
 
@@ -346,20 +446,7 @@ BEGIN
     RETURN event_id;
   END IF;
 
-  -- The event is known. If its payload has changed, that is reported but not sent.
-  INSERT INTO produce_changed AS changed (id, topic_name, source, event_key, known_hash, payload_hash)
-  SELECT event_id, topic, source, event_key, known.hash, substr(sha256(payload), 1, 16)
-  FROM (SELECT payload_hash AS hash FROM pubsub_outbox WHERE id = event_id
-        UNION ALL
-        SELECT payload_hash FROM pubsub_outbox_done WHERE id = event_id
-        LIMIT 1) AS known
-  WHERE known.hash <> substr(sha256(payload), 1, 16)
-  ON CONFLICT ON CONSTRAINT produce_changed_pkey
-  DO UPDATE SET payload_hash = excluded.payload_hash, last_seen_at = now(), times_seen = changed.times_seen + 1;
-  IF FOUND THEN
-    RAISE WARNING 'Event % is known with another payload. The new one is not sent.', event_id
-      USING HINT = 'To send a correction, use a new event_key. produce_changed lists this event.';
-  END IF;
+  PERFORM outbox_compare_payload(event_id, topic, source, event_key, payload);
   RETURN event_id;
 END
 $$;
@@ -632,6 +719,88 @@ AS $$
   SELECT queued, kept - queued, cardinality(ids) - kept
   FROM (SELECT count(*) AS kept FROM pubsub_outbox WHERE id = ANY (ids)) AS event,
        outbox_republish(ids, reason || coalesce(' / ' || who, '')) AS queued
+$$;
+
+-- ==== outbox_schedule
+-- Emits an event at due_at, if the caller's transaction commits, and returns its id. Of several calls with the same
+-- event_key, the first counts.
+
+CREATE OR REPLACE FUNCTION outbox_schedule(
+  topic        text,
+  payload      bytea,
+  attributes   jsonb DEFAULT '{}',
+  ordering_key text DEFAULT NULL,
+  event_key    text DEFAULT NULL,
+  source       text DEFAULT 'service',
+  due_at       timestamptz DEFAULT NULL)
+RETURNS uuid
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  event_id CONSTANT uuid := outbox_event_id(topic, source, event_key);
+  doubt    CONSTANT jsonb := coalesce(nullif(current_setting('twinbox.doubt', true), ''), '{}');
+  refusal  CONSTANT text := CASE
+    WHEN coalesce(btrim(event_key), '') = '' THEN 'A scheduled event needs an event_key, such as ''INV-7/reminder-1''.'
+    WHEN isfinite(due_at) IS NOT TRUE THEN 'A scheduled event needs a time, such as due_at => now() + interval ''3 days''.'
+    WHEN event_id IS NULL OR btrim(source) = '' THEN 'The topic and the source must not be NULL or blank.'
+    ELSE 'Pub/Sub would reject this event: ' || outbox_refusal(topic, payload, outbox_attributes(attributes), ordering_key)
+  END;
+BEGIN
+  IF refusal IS NOT NULL THEN
+    RAISE EXCEPTION '%', refusal USING ERRCODE = 'check_violation';
+  END IF;
+  -- Reading pubsub_outbox would make serializable transactions fail each other, so outbox_move_due looks there.
+  INSERT INTO pubsub_outbox_scheduled (id, topic_name, source, event_key, payload, attributes, ordering_key, due_at)
+  SELECT event_id, topic, source, event_key, payload, outbox_attributes(attributes) || doubt, ordering_key, due_at
+  WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
+  ON CONFLICT ON CONSTRAINT pubsub_outbox_scheduled_pkey DO NOTHING;
+  IF NOT FOUND THEN
+    PERFORM outbox_compare_payload(event_id, topic, source, event_key, payload);
+  END IF;
+  RETURN event_id;
+END
+$$;
+
+-- ==== outbox_schedule
+-- The other types that outbox_put takes. These forms call the one above with their caller's rights.
+
+DO $$
+DECLARE
+  payload    text;
+  attributes text;
+BEGIN
+  FOREACH payload IN ARRAY ARRAY['text', 'bytea', 'json', 'jsonb'] LOOP
+    FOREACH attributes IN ARRAY ARRAY['jsonb', 'json', 'text'] LOOP
+      CONTINUE WHEN attributes = 'jsonb' AND payload = 'bytea';
+      EXECUTE format(
+        'CREATE OR REPLACE FUNCTION outbox_schedule(
+           topic text, payload %s, attributes %s, ordering_key text DEFAULT NULL, event_key text DEFAULT NULL,
+           source text DEFAULT ''service'', due_at timestamptz DEFAULT NULL)
+         RETURNS uuid
+         LANGUAGE sql
+         RETURN outbox_schedule(topic, %s, CAST(attributes AS jsonb), ordering_key, event_key, source, due_at)',
+        payload,
+        attributes || CASE attributes WHEN 'jsonb' THEN ' DEFAULT ''{}''' ELSE '' END,
+        CASE payload WHEN 'bytea' THEN 'payload' ELSE 'convert_to(CAST(payload AS text), ''UTF8'')' END);
+    END LOOP;
+  END LOOP;
+END
+$$;
+
+-- ==== outbox_scheduled_doubt
+-- The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
+-- That includes one that was scheduled again during the hold, because its first due_at may have been earlier.
+
+CREATE OR REPLACE FUNCTION outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz)
+RETURNS TABLE (doubt jsonb)
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT outbox_doubt(min(backup))
+  FROM twinbox_restore
+  WHERE scheduled_at <= doubt_until AND (scheduled_at > backup OR due_at <= doubt_until)
 $$;
 
 -- ==== pubsub_outbox_empty_queue

@@ -25,6 +25,28 @@ AS $$
   FROM accepted
 $$;
 
+-- ==== produce_allow
+-- Lets the next run of a source queue this many new events, even if that exceeds twinbox.produce.max-events.
+
+CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, reason text)
+RETURNS bigint
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+BEGIN
+  IF '' IN (its_topic, its_source) THEN
+    RAISE EXCEPTION 'No topic with a query is selected. Add --topic=NAME, or run this in the topic''s folder.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF its_events < 0 THEN
+    RAISE EXCEPTION 'The number of events must not be negative.' USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  INSERT INTO produce_allowance VALUES (its_topic, its_source, its_events)
+  ON CONFLICT ON CONSTRAINT produce_allowance_pkey DO UPDATE SET events = excluded.events;
+  PERFORM twinbox_audit_add('produce_allow', reason, ARRAY[format('%s events of %s from %s', its_events, its_topic, its_source)]);
+  RETURN its_events;
+END
+$$;
+
 -- ==== produce_billed_today
 -- How many bytes the runs of a source may have been billed for since midnight UTC.
 
@@ -159,6 +181,17 @@ EXCEPTION
 END
 $$;
 
+-- ==== produce_known
+-- The hash of the payload with which an event was first queued. NULL for a new event.
+
+CREATE OR REPLACE FUNCTION produce_known(event uuid)
+RETURNS TABLE (known_hash bytea)
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT coalesce((SELECT payload_hash FROM pubsub_outbox WHERE id = event), (SELECT payload_hash FROM pubsub_outbox_done WHERE id = event))
+$$;
+
 -- ==== produce_recall_names
 -- Runs before twinbox_use_names. A topic that has read its source before stays accepted, and a query counts as used by all
 -- topics that have read that source.
@@ -180,6 +213,20 @@ AS $$
   WHERE source = its_source
     AND query_hash <> ''
   ON CONFLICT DO NOTHING
+$$;
+
+-- ==== produce_record_preview
+-- Records what a query of preview has cost, as far as that is known by now.
+
+CREATE OR REPLACE FUNCTION produce_record_preview(its_id uuid, its_topic text, its_source text, max_bytes bigint, bytes bigint)
+RETURNS void
+LANGUAGE sql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  INSERT INTO produce_preview (id, topic_name, source, max_bytes_billed, bytes_billed)
+  VALUES (its_id, its_topic, its_source, max_bytes, bytes)
+  ON CONFLICT ON CONSTRAINT produce_preview_pkey DO UPDATE SET bytes_billed = excluded.bytes_billed
 $$;
 
 -- ==== produce_record_tables
@@ -290,6 +337,16 @@ AS $$
   )
   SELECT * FROM suspect ORDER BY name
 $$;
+
+-- ==== produce_since
+-- Where a run starts to read. The lookback finds rows that appeared late, but nothing before the beginning.
+
+CREATE OR REPLACE FUNCTION produce_since(beginning timestamptz, watermark timestamptz, lookback interval)
+RETURNS timestamptz
+LANGUAGE sql
+IMMUTABLE
+-- In UTC, where every day has 24 hours.
+RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
 -- ==== produce_watermark_set
 

@@ -140,7 +140,7 @@ AS $$
 $$;
 
 -- ==== reconcile_unapplied
--- The events that a consumer has still to apply, as far as this database knows: queued, in Pub/Sub or stored. One is stuck
+-- The events that a consumer has still to apply, as far as this database knows: due, queued, in Pub/Sub or stored. One is stuck
 -- if it, or another of its ordering key, is dead or has failed three times.
 
 CREATE OR REPLACE FUNCTION reconcile_unapplied(its_topic text, its_consumer text, key_parts text)
@@ -154,6 +154,8 @@ AS $$
   FROM pubsub_outbox_queue AS q
   JOIN pubsub_outbox AS o USING (seq)
   WHERE q.topic_name = its_topic
+  UNION ALL
+  SELECT greatest(due_at, scheduled_at), false FROM pubsub_outbox_scheduled WHERE topic_name = its_topic AND due_at <= now()
   UNION ALL
   -- After 15 minutes, an event counts as lost.
   SELECT o.created_at, false

@@ -95,6 +95,10 @@ AS $$
                 -- A discarded event may have been republished.
                 UNION SELECT seq FROM pubsub_outbox WHERE id IN (SELECT twinbox_uuid(unnest(ids)) FROM twinbox_audit WHERE action = 'outbox_discard'))
     AND attributes ->> 'outbox_doubt' IS NULL;
+  UPDATE pubsub_outbox_scheduled
+  SET attributes = outbox_doubt(its_backup) || attributes
+  -- Otherwise the doubt lasts until now, which outbox_scheduled_doubt covers.
+  WHERE stopped IS NOT NULL AND EXISTS (TABLE twinbox_hold) AND scheduled_at > stopped;
   SELECT coalesce(stopped, now());
 $$;
 
@@ -478,6 +482,7 @@ AS $$
       OR EXISTS (SELECT FROM produce_watermark WHERE topic_name = its_name)
       OR EXISTS (SELECT FROM pubsub_outbox WHERE topic_name = its_name)
       OR EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = its_name)
+      OR EXISTS (SELECT FROM pubsub_outbox_scheduled WHERE topic_name = its_name)
   END
 $$;
 

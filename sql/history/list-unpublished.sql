@@ -1,10 +1,15 @@
--- Lists the events that will reach the consumer through its subscription: those in the queue, and rows that produce has yet to read.
+-- Lists the events that will reach the consumer through its subscription: those that are queued or due, and rows that produce has yet to read.
 WITH event AS (
-  SELECT o.id, o.created_at, o.seq, NULL AS line, o.source, o.payload, o.attributes
+  SELECT o.id, o.created_at, o.seq, CAST(NULL AS bigint) AS line, o.source, o.payload, o.attributes
   FROM pubsub_outbox_queue AS q
   JOIN pubsub_outbox AS o USING (seq)
   WHERE q.topic_name = :topic
     AND NOT EXISTS (SELECT FROM history WHERE id = o.id)
+  UNION ALL
+  SELECT id, greatest(due_at, scheduled_at), NULL, NULL, source, payload, attributes
+  FROM pubsub_outbox_scheduled AS s
+  WHERE topic_name = :topic AND due_at <= now()
+    AND (SELECT state FROM pubsub_outbox_status WHERE id = s.id) = 'scheduled'
   UNION ALL
   (SELECT DISTINCT ON (id) id, NULL, NULL, line, NULL, payload,
           CASE WHEN produce_invalid_json(attributes) IS NULL THEN outbox_attributes(CAST(attributes AS jsonb)) END

@@ -3,7 +3,7 @@
 -- @watermark_timestamp_seconds     How far the source has been read
 -- @failing                         1 if the last run failed, otherwise 0
 -- @rejected_rows                   Rows of the source that cannot be published
--- @billed_bytes_today              What BigQuery has billed since midnight UTC, backfills included
+-- @billed_bytes_today              What BigQuery has billed since midnight UTC, backfills and previews included
 SELECT w.topic_name AS topic, w.source,
        extract(EPOCH FROM max(r.finished_at) FILTER (WHERE r.error IS NULL)) AS last_success_timestamp_seconds,
        extract(EPOCH FROM w.watermark) AS watermark_timestamp_seconds,
@@ -12,7 +12,8 @@ SELECT w.topic_name AS topic, w.source,
         FROM produce_reject AS j
         WHERE j.topic_name = w.topic_name AND j.source = w.source) AS rejected_rows,
        (SELECT coalesce(sum(b.bytes_billed), 0)
-        FROM produce_run AS b
+        FROM (SELECT topic_name, source, started_at, bytes_billed FROM produce_run
+              UNION ALL SELECT topic_name, source, started_at, bytes_billed FROM produce_preview) AS b
         WHERE b.topic_name = w.topic_name
           AND b.source = w.source
           AND b.started_at >= date_trunc('day', now(), 'UTC')) AS billed_bytes_today

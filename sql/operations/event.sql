@@ -1,8 +1,9 @@
--- Says where events are: waiting, published, applied, failing, dead, discarded or unknown.
+-- Says where events are: scheduled, waiting, published, applied, failing, dead, discarded or unknown.
 -- @ids  Their ids in the outbox (the attribute outbox_id) or event keys, their keys in the inbox, or the ids of stored messages
 SELECT wanted.id,
        CASE
          WHEN s.state = 'dead' THEN 'dead. Run outbox-replay or outbox-discard'
+         WHEN s.state = 'scheduled' THEN 'scheduled for ' || date_trunc('second', s.due_at)
          WHEN s.state = 'waiting' THEN 'rejected by Pub/Sub, will be tried again'
          WHEN s.state = 'due' THEN coalesce('waits for ' || nullif(first.id, s.id) || ' of the same ordering key', 'waits for dispatch to publish it to ' || s.topic_name)
          WHEN s.id IS NOT NULL THEN s.state || CASE WHEN s.created_at IS NULL THEN ', and its payload has been deleted' ELSE '' END

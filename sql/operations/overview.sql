@@ -35,6 +35,11 @@ fact (step, name, state, count, since, error) AS (
          min(CASE WHEN due_at <= now() AND attempts = 0 THEN due_at ELSE (SELECT created_at FROM pubsub_outbox WHERE seq = q.seq) END), NULL
   FROM pubsub_outbox_queue AS q WHERE topic_name = :topic GROUP BY 2, 3
   UNION ALL
+  SELECT 2, topic_name, 'scheduled', count(*), min(due_at), NULL FROM pubsub_outbox_scheduled WHERE topic_name = :topic AND due_at > now() GROUP BY 2
+  UNION ALL
+  SELECT 2, topic_name, 'scheduled and due', count(*), min(greatest(due_at, scheduled_at)), NULL
+  FROM pubsub_outbox_scheduled WHERE topic_name = :topic AND due_at <= now() GROUP BY 2
+  UNION ALL
   SELECT 3, consumer, 'not received', count(*), min(done_at), NULL
   FROM consumer, recent
   WHERE key_parts = 'attributes.outbox_id' AND seen_at IS NOT NULL AND done_at IS NOT NULL AND NOT inbox_knows(consumer, key)

@@ -15,7 +15,8 @@ found AS (
     AND l.erased_at IS NULL
   UNION ALL
   SELECT 2, CAST(id AS text), payload, CAST(attributes AS text)
-  FROM pubsub_outbox
+  FROM (SELECT id, topic_name, payload, attributes FROM pubsub_outbox
+        UNION ALL SELECT id, topic_name, payload, attributes FROM pubsub_outbox_scheduled) AS event
   WHERE id = ANY (ARRAY(SELECT event FROM named WHERE kind = 'event')) AND :topic IN (topic_name, '')
   ORDER BY choice
   LIMIT 1

@@ -23,10 +23,11 @@ changed AS NOT MATERIALIZED (
 event AS (
   SELECT id, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json) AS attributes, done.message_id
   FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for
+        UNION SELECT id FROM pubsub_outbox_scheduled WHERE ordering_key = :for
         UNION SELECT event FROM stored UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id)
   LEFT JOIN pubsub_outbox AS o USING (id)
   LEFT JOIN pubsub_outbox_done AS done USING (id)
-  WHERE :topic IN (o.topic_name, done.topic_name)
+  WHERE :topic IN (o.topic_name, done.topic_name, (SELECT topic_name FROM pubsub_outbox_scheduled WHERE id = found.id))
 ),
 message AS (
   SELECT event, consumer, key, max(id) AS id, count(*) OVER () AS rows_without_limit
@@ -48,11 +49,12 @@ newest AS (
   ORDER BY o.seq DESC, l.id DESC
   LIMIT :limit
 )
-SELECT coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event, n.consumer, p.*, n.id AS stored_id,
+SELECT coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event, n.consumer, s.due_at, p.*, n.id AS stored_id,
        (SELECT format('Another payload came under the event_key %s, and was not sent. Send a correction under a new event_key, then run accept-changed.', event_key)
         FROM changed WHERE id = n.event) AS changed,
        (SELECT true FROM transactional_inbox_call WHERE consumer = n.consumer AND idempotency_key = n.key AND at_most_once) AS at_most_once,
        n.rows_without_limit
 FROM newest AS n
 CROSS JOIN twinbox_progress(n.event, n.consumer, n.key, n.id) AS p
-ORDER BY n.seq, CASE WHEN n.seq IS NULL THEN n.id END, n.consumer
+LEFT JOIN pubsub_outbox_scheduled AS s ON s.id = n.event AND p.state = 'scheduled in the outbox'
+ORDER BY n.seq, s.due_at, CASE WHEN n.seq IS NULL THEN n.id END, n.consumer

@@ -4,6 +4,10 @@ WITH stuck (part, name, state, error) AS (
   SELECT 'outbox', topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN due_at > now() THEN 'waiting' ELSE 'due' END, last_error
   FROM pubsub_outbox_queue
   UNION ALL
+  SELECT 'outbox', topic_name, 'scheduled and due', NULL
+  FROM pubsub_outbox_scheduled
+  WHERE due_at <= now()
+  UNION ALL
   SELECT 'inbox', consumer, 'failing', last_error
   FROM inbox_failing
   UNION ALL

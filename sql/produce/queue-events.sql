@@ -1,12 +1,10 @@
 -- Queues one page of rows in a transaction of its own: new events go to the outbox, invalid rows to produce_reject.
 WITH page AS MATERIALIZED (
-  SELECT c.*,
-         CASE WHEN c.refusal IS NULL THEN CAST(c.attributes AS jsonb) END AS parsed,
-         coalesce((SELECT o.payload_hash FROM pubsub_outbox AS o WHERE o.id = c.id),
-                  (SELECT d.payload_hash FROM pubsub_outbox_done AS d WHERE d.id = c.id)) AS known_hash
+  SELECT c.*, known_hash, CASE WHEN c.refusal IS NULL THEN CAST(c.attributes AS jsonb) END AS parsed
   FROM produce_check_rows(:#${properties:topic.name}, :#${properties:twinbox.source},
                           CAST(:#event_key AS text[]), CAST(:#payload AS bytea[]), CAST(:#attributes AS text[]),
-                          CAST(:#ordering_key AS text[]), CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[])) AS c
+                          CAST(:#ordering_key AS text[]), CAST(:#topic_name AS text[]), CAST(:#watermark AS timestamptz[])) AS c,
+       produce_known(c.id)
 ),
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)

@@ -13,6 +13,8 @@ FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub
       UNION ALL
       SELECT id, 16 FROM pubsub_outbox_queue JOIN pubsub_outbox USING (seq, topic_name) WHERE topic_name = :topic
       UNION ALL
+      SELECT id, 16 FROM pubsub_outbox_scheduled WHERE topic_name = :topic AND due_at <= now()
+      UNION ALL
       SELECT twinbox_uuid(key), 16 FROM inbox_message WHERE consumer = :consumer AND (last_failed_at >= :from AND last_failed_at < :until OR state = 'discarded')
       UNION ALL
       SELECT id, 16 FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash

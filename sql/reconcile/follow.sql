@@ -30,7 +30,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
        CASE
          WHEN l.state = 'discarded' AND l.call_state IN ('carried out', 'unknown') THEN 'discarded after a call'
          WHEN d.discard_reason IS NOT NULL AND q.seq IS NULL OR l.state = 'discarded' THEN 'discarded'
-         WHEN coalesce(i.consumer, l.consumer) IS NOT NULL AND coalesce(o.id, d.id) IS NULL THEN 'not in the outbox'
+         WHEN coalesce(i.consumer, l.consumer) IS NOT NULL AND coalesce(o.id, d.id, s.id) IS NULL THEN 'not in the outbox'
          WHEN i.consumer IS NOT NULL OR l.state = 'applied' THEN 'applied'
          WHEN l.state = 'dead' AND l.replay OR l.state = 'due' THEN 'in flight'
          WHEN l.state = 'dead' AND l.call_state = 'unknown' THEN 'unknown outcome'
@@ -50,6 +50,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN d.done_at < :consumer_start THEN 'before the consumer began'
          WHEN o.id IS NOT NULL THEN 'lost'
          WHEN d.id IS NOT NULL THEN 'lost and deleted'
+         WHEN s.id IS NOT NULL THEN 'scheduled'
          WHEN r.event_key IS NOT NULL THEN 'rejected'
          WHEN e.watermark < start.beginning THEN 'before the start'
          WHEN e.event_key IS NULL THEN 'rejected'
@@ -63,6 +64,7 @@ FROM event AS e
 LEFT JOIN LATERAL (SELECT id, seq, topic_name, created_at FROM pubsub_outbox WHERE id = e.id OFFSET 0) AS o ON true
 LEFT JOIN pubsub_outbox_queue AS q ON q.seq = o.seq
 LEFT JOIN LATERAL (SELECT id, topic_name, done_at, discard_reason FROM pubsub_outbox_done WHERE id = e.id OFFSET 0) AS d ON true
+LEFT JOIN LATERAL (SELECT id, greatest(due_at, scheduled_at) AS due_at FROM pubsub_outbox_scheduled WHERE id = e.id OFFSET 0) AS s ON true
 LEFT JOIN (SELECT DISTINCT event_key
            FROM produce_reject
            WHERE topic_name = :topic AND source = :source) AS r ON r.event_key = e.event_key
@@ -74,7 +76,7 @@ LEFT JOIN transactional_inbox_failure AS f ON f.consumer = :consumer AND f.idemp
 LEFT JOIN inbox_message AS l ON l.consumer = :consumer AND l.key = CAST(e.id AS text)
 LEFT JOIN dead_letter ON dead_letter.ordering_key = l.ordering_key
 LEFT JOIN dead_event ON dead_event.ordering_key = q.ordering_key
-CROSS JOIN LATERAL (SELECT coalesce(o.created_at, d.done_at, l.last_failed_at)) AS first_seen (at)
+CROSS JOIN LATERAL (SELECT coalesce(o.created_at, d.done_at, l.last_failed_at, s.due_at)) AS first_seen (at)
 WHERE NOT is_done
   AND (e.copies > 0 OR c.last_seen_at >= :from AND c.last_seen_at < :until
        OR coalesce(o.topic_name, d.topic_name, :topic) = :topic AND coalesce(at >= :from AND at < :until, i.consumer IS NOT NULL))

@@ -20,5 +20,6 @@ SELECT (TABLE consumer) AS consumer_start,
        beginning IS NOT NULL AS has_source, :is_held OR twinbox_is_held('') AS is_held,
        -- A consumer's own database does not have the topic's outbox.
        beginning IS NOT NULL OR EXISTS (SELECT FROM pubsub_outbox WHERE topic_name = :topic)
+                             OR EXISTS (SELECT FROM pubsub_outbox_scheduled WHERE topic_name = :topic)
                              OR EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = :topic) AS has_outbox
 FROM topic

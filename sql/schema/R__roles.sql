@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V46. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V47. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -19,9 +19,11 @@ BEGIN
            p.prosqlbody IS NOT NULL,
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
-             WHEN p.proname = 'outbox_put' THEN 'twinbox_emit, twinbox_consume'
+             WHEN p.proname IN ('outbox_put', 'outbox_schedule') THEN 'twinbox_emit, twinbox_consume'
+             WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
-             WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies') THEN 'twinbox_produce'
+             WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
+             WHEN p.proname IN ('produce_refuse_copies', 'produce_record_preview') THEN 'twinbox_produce, twinbox_maintain'
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
@@ -42,10 +44,10 @@ BEGIN
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
-        'call_decide', 'twinbox_extend_doubt')
+        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_move_due', 'produce_allow', 'produce_record_preview')
   LOOP
     IF converts THEN
-      -- The forms of outbox_put in V5 call those in V1, which check the caller's rights.
+      -- These forms of outbox_put and outbox_schedule call another one, which checks the caller's rights.
       EXECUTE format('ALTER FUNCTION %s SECURITY INVOKER RESET search_path', routine);
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO PUBLIC', routine);
     ELSE
@@ -100,6 +102,8 @@ BEGIN
   GRANT INSERT (id, topic_name, source, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE ON produce_watermark, produce_reject, produce_changed TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON produce_run TO twinbox_produce;
+  GRANT SELECT, DELETE ON produce_allowance TO twinbox_produce;
+  GRANT SELECT ON produce_preview TO twinbox_produce, twinbox_maintain;
 
   GRANT SELECT ON pubsub_outbox TO twinbox_dispatch;
   GRANT SELECT, UPDATE, DELETE ON pubsub_outbox_queue TO twinbox_dispatch;
@@ -115,7 +119,7 @@ BEGIN
     pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, pubsub_outbox_status, pubsub_outbox_backlog, outbox_dead, twinbox_audit,
     transactional_inbox, transactional_inbox_failure, transactional_inbox_call, transactional_inbox_dead_letter, inbox_dead, inbox_failing,
     inbox_message, inbox_call, twinbox_failure,
-    produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed
+    produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed, produce_allowance, pubsub_outbox_scheduled
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
@@ -150,12 +154,16 @@ BEGIN
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
   GRANT SELECT ON twinbox_database TO twinbox_reconcile;
   GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
-  GRANT SELECT (seq, id, topic_name, created_at) ON pubsub_outbox TO twinbox_reconcile;
+  GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
+  GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;
   GRANT SELECT (seq, topic_name, ordering_key, due_at) ON pubsub_outbox_queue TO twinbox_reconcile;
-  GRANT SELECT (id, topic_name, done_at, discard_reason) ON pubsub_outbox_done TO twinbox_reconcile;
+  GRANT SELECT (id, topic_name, done_at, discard_reason, payload_hash) ON pubsub_outbox_done TO twinbox_reconcile;
   GRANT SELECT (topic_name, source, event_key) ON produce_reject TO twinbox_reconcile;
   GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
   GRANT SELECT (id, consumer, key, state, call_state, replay, attempts, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
+  -- For preview
+  GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview TO twinbox_reconcile;
 END
 $$;

@@ -84,5 +84,12 @@ CREATE FUNCTION pg_temp.comparable_row(name text, content json)
 RETURNS json
 LANGUAGE sql
 AS $$
-  SELECT pg_temp.comparable(content, reltype) FROM pg_class WHERE oid = pg_temp.readable(name)
+  SELECT pg_temp.comparable(
+           -- An expected delay, such as 1 month, lasts as long as it does today. Only stored rows have an xmin.
+           CASE WHEN relname = 'scheduled_events' AND relnamespace = pg_my_temp_schema() AND content -> 'xmin' IS NULL AND content ->> 'delay' IS NOT NULL
+                THEN CAST(CAST(content AS jsonb) || jsonb_build_object('delay', now() + CAST(content ->> 'delay' AS interval) - now()) AS json)
+                ELSE content END,
+           reltype)
+  FROM pg_class
+  WHERE oid = pg_temp.readable(name)
 $$;

@@ -17,6 +17,10 @@ CREATE TEMPORARY VIEW emitted_events AS
 SELECT topic_name, pg_temp.readable_payload(payload) AS payload, attributes, ordering_key, id, source, xmin
 FROM pubsub_outbox;
 
+CREATE TEMPORARY VIEW scheduled_events AS
+SELECT topic_name, event_key, pg_temp.readable_payload(payload) AS payload, due_at - scheduled_at AS delay, due_at, attributes, ordering_key, id, source, xmin
+FROM pubsub_outbox_scheduled;
+
 -- Runs statements, but refuses to commit. In what pg_dump writes, it skips commands of psql and the empty search path.
 CREATE FUNCTION pg_temp.run(statements text)
 RETURNS void
@@ -37,7 +41,11 @@ CREATE FUNCTION pg_temp.readable(name text)
 RETURNS regclass
 LANGUAGE sql
 AS $$
-  SELECT CASE WHEN CAST(name AS regclass) = CAST('pubsub_outbox' AS regclass) THEN 'emitted_events' ELSE CAST(name AS regclass) END
+  SELECT CASE CAST(name AS regclass)
+           WHEN CAST('pubsub_outbox' AS regclass) THEN 'emitted_events'
+           WHEN CAST('pubsub_outbox_scheduled' AS regclass) THEN 'scheduled_events'
+           ELSE CAST(name AS regclass)
+         END
 $$;
 
 -- Inserts a row, in which columns may be missing.

@@ -193,3 +193,16 @@ run "migrate_belongs_to_a_folder" {
 
   expect_failures = [google_service_account.process]
 }
+
+run "a_subscription_can_keep_messages_for_31_days" {
+  command = plan
+
+  variables {
+    consumers = { ledger = { topic = "invoices", retention_days = 31 } }
+  }
+
+  assert {
+    condition     = google_pubsub_subscription.consumer["ledger"].message_retention_duration == "2678400s"
+    error_message = "Another retention."
+  }
+}

@@ -1,12 +1,3 @@
--- A credit note is an invoice with a negative amount.
-CREATE TABLE invoice (
-  invoice_id  text PRIMARY KEY,
-  customer_id text NOT NULL,
-  month       text NOT NULL,
-  amount      numeric(14, 2) NOT NULL,
-  issued_at   timestamptz NOT NULL  -- the event's watermark, by which the totals select invoices
-);
-
 -- Debits are positive and credits negative, so the entries of an invoice add up to 0.
 CREATE TABLE ledger_entry (
   invoice_id text NOT NULL REFERENCES invoice,

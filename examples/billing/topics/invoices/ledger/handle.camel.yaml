@@ -1,5 +1,5 @@
 - route:
-    description: Stores an invoice or a credit note, and books it
+    description: Stores an invoice or a credit note, books it, and schedules a reminder
     from:
       uri: direct:handle
       steps:
@@ -7,3 +7,4 @@
             json: {}
         - to: sql:file:{{twinbox.topic-dir}}/store-invoice.sql?noop=true
         - to: sql:file:{{twinbox.topic-dir}}/book.sql?noop=true
+        - to: sql:file:{{twinbox.topic-dir}}/schedule-reminder.sql?noop=true

@@ -72,3 +72,11 @@
       - {invoice_id: C-1/2026-01/20260201, amount: 30}
       - {invoice_id: C-1/2026-01/20260206, amount: -30}
       - {invoice_id: C-2/2026-01/20260206, amount: 30}
+
+- name: An invoice gets a reminder after 14 days, and a credit note gets none
+  events:
+    - payload: {invoice_id: I-1, customer_id: C-1, month: 2026-01, amount: "30.00", items: 1, issued_at: 2026-02-01T00:00:00Z}
+    - payload: {invoice_id: I-2, customer_id: C-1, month: 2026-01, amount: "-5.00", items: 0, issued_at: 2026-02-04T00:00:00Z}
+  expect:
+    pubsub_outbox_scheduled:
+      - {topic_name: reminders, event_key: I-1/reminder-1, payload: {invoice_id: I-1}, delay: 14 days}

@@ -41,7 +41,7 @@ function Event({ rows }) {
   const [{ event, ordering_key: orderingKey }] = rows;
   const [look, setLook] = React.useState(/** @type {Answer | undefined} */ (undefined));
   const stored = rows.find((row) => row.stored_id)?.stored_id;
-  const id = rows[0].emitted_at ? event : stored && storedId(stored);
+  const id = rows[0].emitted_at || rows[0].due_at ? event : stored && storedId(stored);
   const audited = UUID.test(event) ? event : id || `key:${event}`;
   const shown = look?.result?.rows[0];
   const payloadButton = processes[0].showPayloads && id && h(ui.Button, {
@@ -79,7 +79,7 @@ function Progress({ row }) {
     h('div', null, h('h3', null, inOutbox(row) || !row.consumer ? 'All consumers' : row.consumer), stateLabel(row.state)),
     h('div', { className: 'twinbox-stack' },
       h(ui.ProgressStepper, { 'aria-label': 'Progress' },
-        step('Emitted', row.emitted_at, 'success'),
+        row.due_at ? step('Scheduled for', row.due_at, 'info') : step('Emitted', row.emitted_at, 'success'),
         inOutbox(row) && row.attempts ? step(`Rejected ${times}`, null, trouble) : step('Published', row.published_at, inOutbox(row) ? undefined : 'success'),
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')
           : row.waits_for ? step('Held back', null, 'warning') : step('Tried', row.applied_at),

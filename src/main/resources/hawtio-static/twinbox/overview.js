@@ -11,7 +11,7 @@ import { PauseButton } from './pause.js';
 const HEALTH = ['needs repair', 'delayed', 'ok'];
 
 /** @type {Record<string, string>} */
-const LISTS = { rejected: 'produce-rejects', changed: 'changed-rows' };
+const LISTS = { rejected: 'produce-rejects', changed: 'changed-rows', scheduled: 'outbox-scheduled', 'scheduled and due': 'outbox-scheduled' };
 
 /** @type {Record<string, string>} */
 const TROUBLE = {
@@ -39,6 +39,9 @@ function words({ step, name, state, count, since, detail }) {
   }
   if (state === 'changed') {
     return { what: 'changed, not sent', when: `last seen ${age(since)} ago` };
+  }
+  if (state === 'scheduled') {
+    return { what: state, when: `the next at ${utc(since)}` };
   }
   if (count === null) {
     return { what: `consume is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };

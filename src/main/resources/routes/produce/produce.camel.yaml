@@ -30,6 +30,10 @@
                         uri: google-bigquery-sql:{{google.cloud.project}}:file:{{twinbox.topic-dir}}/query.sql
                         variableSend: run
                         variableReceive: pages
+                    - bean:
+                        id: produce-limit-events
+                        description: Fails the run if it would queue more than twinbox.produce.max-events
+                        ref: eventLimit
                     - loop:
                         id: produce-pages
                         description: Not split, which would read the remaining pages after a failure

@@ -51,13 +51,17 @@ final class BackfillCommand implements Runnable {
     this.application = application;
   }
 
-  @Override
-  public void run() {
+  static void requireRange(CommandSpec spec, Instant from, Instant until, String step) {
     Input.requireSpan(spec, from, until);
     if (step != null && !Input.STEP.matcher(step).matches()) {
       throw new ParameterException(
           spec.commandLine(), "--step must be a number with a unit (s, m, h, d), such as 1d");
     }
+  }
+
+  @Override
+  public void run() {
+    requireRange(spec, from, until, step);
     if (environment.getProperty("topic.name", "").isEmpty()) {
       throw new IllegalStateException(
           "No topic is selected. Add --topic=NAME, or run this in the topic's folder.");

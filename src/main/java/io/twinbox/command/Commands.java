@@ -48,7 +48,7 @@ public final class Commands {
 
   /** A topic may have had an operation of this name before the command existed. */
   private static final Set<String> NEWER_THAN_OPERATIONS =
-      Set.of("call-settle", "completion", "grant", "help", "restore", "rewind");
+      Set.of("call-settle", "completion", "grant", "help", "preview", "restore", "rewind");
 
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
@@ -113,6 +113,7 @@ public final class Commands {
     LocalRunSettings run = new LocalRunSettings(environment, local);
     line.addSubcommand(
         new BackfillCommand(environment, settings -> application.accept(run.addTo(settings))));
+    line.addSubcommand(new PreviewCommand(environment, run));
     line.addSubcommand(new RehearseCommand(environment));
     line.addSubcommand(new ReconcileCommand(environment, local));
     line.addSubcommand(new RestoreCommand(environment));

@@ -105,7 +105,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
     }
   }
 
-  private static Table.Figure number(BigDecimal amount) {
+  static Table.Figure number(BigDecimal amount) {
     return new Table.Figure(
         amount == null
             ? "(none)"

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -154,12 +155,18 @@ final class ReconciledFolder implements AutoCloseable {
   }
 
   /** Returns why booking the differences of a result could count an amount twice, or null. */
-  String whyUnsafe(Balance balance, List<ReconciledFolder> all) {
+  String whyUnsafe(Balance balance, List<ReconciledFolder> all, List<String> ignoredTopics) {
     if (balance.result() != Balance.Result.DIFFERENT || balance.reason() != null) {
       return balance.result() == Balance.Result.BALANCED ? null : balance.reason();
     }
     List<ReconciledFolder> path = all.stream().filter(f -> f == this || f.reads(topic)).toList();
     Instant origin = settled.time("origin");
+    String scheduled =
+        Stream.of(((String) settled.facts().getValue("scheduled_topics")).split(","))
+            .filter(name -> !name.isEmpty() && !ignoredTopics.contains(name))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(","));
     if (settled.is("is_held")) {
       return "The database is held, and lost events may still take effect. Run restore first.";
     } else if (settled.count("lost") > 0
@@ -167,6 +174,9 @@ final class ReconciledFolder implements AutoCloseable {
       return "Events of this span may still take effect. Repair those that reconcile reports, and run it again.";
     } else if (settled.is("has_source") && path.stream().noneMatch(f -> f.reads(topic))) {
       return "Rows may not have been sent yet. Run reconcile on the folder that has the topic's query.sql.";
+    } else if (!scheduled.isEmpty()) {
+      return "Scheduled events may still book some of these amounts. If you are sure that they cannot, add --ignore-scheduled="
+          + scheduled;
     }
     Stream<State> found = path.stream().flatMap(f -> f.states.stream());
     return balance.since().isBefore(origin) && found.anyMatch(s -> s.state().startsWith("before"))

@@ -1,6 +1,7 @@
 package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.call.IdempotentCaller;
@@ -47,6 +48,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private final PubSubHealthIndicator health;
   private final String consumer;
   private final String subscription;
+  private final int retentionDays;
   private CamelContext camel;
   private boolean waiting;
 
@@ -55,6 +57,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       ObjectProvider<IdempotentCaller> calls,
       StatementCheck statements,
       PubSubHealthIndicator health,
+      SubscriptionProperties properties,
       @Value("${twinbox.consumer}") String consumer,
       @Value("projects/${google.cloud.project}/subscriptions/${subscription.name}")
           String subscription) {
@@ -64,6 +67,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
     this.health = health;
     this.consumer = consumer;
     this.subscription = subscription;
+    this.retentionDays = properties.days();
   }
 
   @Override
@@ -112,7 +116,8 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
                   subscription,
                   call.repeatSeconds(),
                   call.routeVersion(),
-                  call.filesVersion())
+                  call.filesVersion(),
+                  retentionDays)
               == 1;
       if (ours && call.routeVersion() != null) {
         jdbc.update(recordSuffix, call.keySuffix(), consumer, call.routeVersion());

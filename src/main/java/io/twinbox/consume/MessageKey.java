@@ -2,20 +2,14 @@ package io.twinbox.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.common.escape.Escaper;
 import com.google.common.hash.Hashing;
 import com.google.common.net.PercentEscaper;
-import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.KeyProperties;
-import java.io.IOException;
+import io.twinbox.pubsub.JsonFields;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -40,13 +34,6 @@ public class MessageKey implements Expression {
   private static final String ATTRIBUTES = "attributes.";
   private static final Escaper ESCAPER = new PercentEscaper("-._~/", false);
 
-  /** The limit applies to the key's fields. All other strings are skipped without being read. */
-  private static final JsonFactory JSON =
-      JsonFactory.builder()
-          .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(100_000).build())
-          .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-          .build();
-
   private final List<String> parts;
   private final List<String> fields;
 
@@ -68,7 +55,10 @@ public class MessageKey implements Expression {
 
   /** Returns the key, or null if the message has no usable key. */
   public String of(PubsubMessage message) {
-    Map<String, String> payload = fields.isEmpty() ? Map.of() : readFields(message.getData());
+    Map<String, String> payload =
+        fields.isEmpty()
+            ? Map.of()
+            : new JsonFields(fields).in("payload", message.getData().newInput());
     List<String> values = new ArrayList<>();
     for (String part : parts) {
       String value =
@@ -89,34 +79,6 @@ public class MessageKey implements Expression {
     return list.length() <= MAX_LIST_LENGTH
         ? list
         : Hashing.sha256().hashString(list, UTF_8).toString();
-  }
-
-  /** Returns none unless the payload is one JSON document: a second would have its own identity. */
-  private Map<String, String> readFields(ByteString payload) {
-    Map<String, String> values = new HashMap<>();
-    try (JsonParser json = JSON.createParser(payload.newInput())) {
-      read(json, "payload", values);
-      return json.nextToken() == null ? values : Map.of();
-    } catch (IOException e) {
-      return Map.of();
-    }
-  }
-
-  /** Reads the next value, which is at this path. A field that occurs twice counts as empty. */
-  private void read(JsonParser json, String path, Map<String, String> values) throws IOException {
-    JsonToken token = json.nextToken();
-    if (fields.contains(path)) {
-      boolean usable = token.isScalarValue() && token != JsonToken.VALUE_NULL;
-      values.merge(path, usable ? json.getText() : "", (first, second) -> "");
-    }
-    if (token == JsonToken.START_OBJECT
-        && fields.stream().anyMatch(field -> field.startsWith(path + "."))) {
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
-        read(json, path + "." + json.currentName(), values);
-      }
-    } else {
-      json.skipChildren();
-    }
   }
 
   /**

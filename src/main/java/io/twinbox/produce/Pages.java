@@ -1,7 +1,6 @@
 package io.twinbox.produce;
 
 import com.google.cloud.bigquery.Field;
-import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.FieldValue;
 import com.google.cloud.bigquery.StandardSQLTypeName;
 import io.twinbox.produce.query.RowLimit;
@@ -11,6 +10,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,26 +24,39 @@ public final class Pages implements Iterator<Map<String, Object>> {
   private final List<String> names;
   private final Progress progress;
   private RowLimit limit;
-  private Runnable atEnd = () -> {};
+  private Supplier<RowLimit> limits;
+  private Consumer<RowLimit> atEnd = last -> {};
 
-  Pages(ReadAhead pages, FieldList columns, Progress progress) {
+  Pages(ReadAhead pages, List<String> names, Progress progress) {
     this.pages = pages;
-    this.names = columns.stream().map(Field::getName).toList();
+    this.names = names;
     this.progress = progress;
   }
 
   /**
    * @param atEnd runs when the last page has been used, and may throw
    */
-  void limit(RowLimit limit, Runnable atEnd) {
-    this.limit = limit;
+  void limit(Supplier<RowLimit> limits, Consumer<RowLimit> atEnd) {
+    this.limits = limits;
+    this.limit = limits.get();
     this.atEnd = atEnd;
+  }
+
+  long totalRows() {
+    return pages.peek().totalRows();
+  }
+
+  /** Returns the same rows, to be counted before these are used. */
+  Pages copy(Progress progress) {
+    Pages copy = new Pages(pages.again(), names, progress);
+    copy.limit = limits.get();
+    return copy;
   }
 
   @Override
   public boolean hasNext() {
     if (!pages.hasNext()) {
-      atEnd.run();
+      atEnd.accept(limit);
     }
     return pages.hasNext();
   }

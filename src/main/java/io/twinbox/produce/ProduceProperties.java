@@ -4,6 +4,7 @@ import jakarta.validation.constraints.AssertTrue;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Positive;
+import jakarta.validation.constraints.PositiveOrZero;
 import java.time.Instant;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.validation.annotation.Validated;
@@ -23,7 +24,8 @@ record ProduceProperties(
         String lookback,
     @Pattern(regexp = OPTIONAL_DURATION, message = POSITIVE_DURATION) String interval,
     @Positive long maxBytesBilled,
-    @Positive long maxBytesBilledPerDay) {
+    @Positive long maxBytesBilledPerDay,
+    @PositiveOrZero Long maxEvents) {
 
   private static final String OPTIONAL_DURATION = "([1-9]\\d*(s|m|h|d))?";
   private static final String POSITIVE_DURATION =

@@ -3,6 +3,7 @@ package io.twinbox.produce;
 import com.google.cloud.bigquery.BigQuery;
 import com.google.cloud.bigquery.BigQueryError;
 import com.google.cloud.bigquery.BigQueryException;
+import com.google.cloud.bigquery.Field;
 import com.google.cloud.bigquery.FieldList;
 import com.google.cloud.bigquery.Job;
 import com.google.cloud.bigquery.JobId;
@@ -97,7 +98,8 @@ public final class QueryJob {
 
   /** Begins to read the result of a topic's query. */
   public Pages pages(Progress progress) {
-    return new Pages(readAhead(), plan.getSchema().getFields(), progress);
+    return new Pages(
+        readAhead(), plan.getSchema().getFields().stream().map(Field::getName).toList(), progress);
   }
 
   /** Reads the result. Values are strings or null, except that a column payload has bytes. */

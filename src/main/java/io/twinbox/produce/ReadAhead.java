@@ -74,13 +74,8 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
 
   @Override
   public Page next() {
+    Page page = peek();
     Request request = requests.remove();
-    Page page;
-    try {
-      page = request.page().join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
     returned += page.rows().size();
     if (returned < request.end()) {
       // The rows are larger than expected, so the later requests ask for too many.
@@ -93,6 +88,19 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
       request(Math.min(requested + fitting, page.totalRows()), 2 * PAGE_BYTES);
     }
     return page;
+  }
+
+  Page peek() {
+    try {
+      return requests.element().page().join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Reads the same result from its start, which BigQuery does not bill. */
+  ReadAhead again() {
+    return new ReadAhead(source, executor);
   }
 
   private void request(long end, long enoughBytes) {

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 /**
  * Compares how fast dispatch publishes a backlog with dispatchers that are written by hand. Each is
  * a process with the same JVM options. They take turns, and are suspended in between. Arguments:
- * events, rounds, bytes of a payload.
+ * events, rounds, bytes of a payload. A fourth one compares Twinbox with and without so many
+ * scheduled events instead.
  */
 public final class DispatchBenchmark extends TwinboxTest {
 
@@ -52,7 +53,11 @@ public final class DispatchBenchmark extends TwinboxTest {
     int bytes = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 1_024;
     DispatchBenchmark benchmark = new DispatchBenchmark(bytes);
     try {
-      benchmark.compare(events, rounds);
+      if (arguments.length > 3) {
+        benchmark.compareWithScheduled(events, rounds, Integer.parseInt(arguments[3]));
+      } else {
+        benchmark.compare(events, rounds);
+      }
     } finally {
       benchmark.contenders.forEach(contender -> contender.process().close());
       benchmark.recorder.close();
@@ -100,6 +105,34 @@ public final class DispatchBenchmark extends TwinboxTest {
           median(contender, Result::postgres),
           median(contender, Result::pubSub));
     }
+  }
+
+  private void compareWithScheduled(int events, int rounds, int scheduled) {
+    fillOutboxes(events);
+    jdbc.execute("CREATE TABLE aside (LIKE pubsub_outbox_scheduled INCLUDING ALL)");
+    jdbc.queryForList(
+        "SELECT count(outbox_schedule('orders', '{}', event_key => n::text, due_at => now() + interval '1 day')) FROM generate_series(1, ?) AS n",
+        scheduled);
+    jdbc.execute("VACUUM ANALYZE pubsub_outbox_scheduled");
+    Contender twinbox =
+        add(
+            "Twinbox",
+            configure(Pod.twinbox("dispatch"), "dispatch")
+                .with("PUBSUB_EMULATOR_HOST", recorder.endpoint()),
+            null);
+    measure(twinbox, events);
+    double[] ratios = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      double first = measure(twinbox, events).rate();
+      jdbc.execute(
+          "ALTER TABLE aside RENAME TO other; ALTER TABLE pubsub_outbox_scheduled RENAME TO aside; ALTER TABLE other RENAME TO pubsub_outbox_scheduled");
+      double second = measure(twinbox, events).rate();
+      ratios[round] = round % 2 == 0 ? first / second : second / first;
+      System.out.printf("%,.0f/s and %,.0f/s, ratio %.2f%n", first, second, ratios[round]);
+    }
+    System.out.printf(
+        "Median rate with %,d scheduled events, to that without: %.2f%n",
+        scheduled, median(ratios));
   }
 
   private Contender byHand(String name, Style style, int claimSize) {

@@ -1,5 +1,6 @@
 package io.twinbox.bench;
 
+import io.twinbox.TwinboxApplication;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -15,7 +16,8 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Compares produce, with the sample's query, with the limit: one INSERT … SELECT of the same events
  * into the same tables. With the argument {@code memory}, it reads large results. With {@code
- * cgroup FOLDER}, the index of published ids outgrows a {@link MemoryLimit}.
+ * preview}, it compares that command with the run. With {@code cgroup FOLDER}, the index of
+ * published ids outgrows a {@link MemoryLimit}.
  */
 public final class ProduceBenchmark extends TwinboxTest {
 
@@ -37,6 +39,8 @@ public final class ProduceBenchmark extends TwinboxTest {
       benchmark.memory("2,000,000 rows", 10 * ROWS, 10 * ROWS);
       benchmark.memory("500 rows of 1 MB", 500, 0);
       benchmark.memory("10,000 small rows, then 500 of 1 MB", 10_500, 10_000);
+    } else if (List.of(arguments).contains("preview")) {
+      benchmark.comparePreview(5 * ROWS);
     } else if (List.of(arguments).contains("cgroup")) {
       benchmark.beyondMemory(Path.of(arguments[1]));
     } else {
@@ -62,6 +66,37 @@ public final class ProduceBenchmark extends TwinboxTest {
   private void memory(String name, int rows, int smallRows) throws IOException {
     Result result = produce(rows, smallRows, FAR);
     System.out.printf("%s: %,.0f/s, at most %d MiB%n", name, result.rate(), result.memory());
+  }
+
+  private void comparePreview(int rows) throws IOException {
+    for (String options :
+        List.of(
+            "",
+            " --sum=total --by=customer_id",
+            " --sum=total --by=customer_id --csv=" + topicDir.resolve("new.csv"))) {
+      long start = System.nanoTime();
+      produce(rows, rows, Duration.ZERO);
+      double run = (System.nanoTime() - start) / 1e9;
+      emptyTables();
+      start = System.nanoTime();
+      try (ManyInvoices bigQuery = new ManyInvoices(rows, rows, Duration.ZERO);
+          TwinboxProcess preview =
+              configure(
+                      Pod.java(
+                          "preview",
+                          "target/classes",
+                          TwinboxApplication.class,
+                          ("preview" + options).split(" ")),
+                      "produce")
+                  .with("BIGQUERY_EMULATOR_HOST", bigQuery.url())
+                  .start()) {
+        int exitCode = preview.exitCode(PATIENCE);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        System.out.printf(
+            "%s%npreview%s: exit code %d, %.0f s, the run %.0f s, ratio %.2f%n",
+            preview.output(), options, exitCode, seconds, run, seconds / run);
+      }
+    }
   }
 
   private void beyondMemory(Path cgroup) throws Exception {

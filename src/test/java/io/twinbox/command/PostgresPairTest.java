@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,37 @@ class PostgresPairTest extends CommandTestBase {
 
     settings.put("twinbox.consumer", "new");
     assertThat(repair("inbox-history")).contains("1 stored");
+  }
+
+  @Test
+  void anOverdueEventIsNoDifferenceBeforeOrAfterItIsMoved() {
+    jdbc.execute(
+"""
+SELECT outbox_schedule('orders', 'x', event_key => 'x', due_at => now() - interval '3 days');
+UPDATE pubsub_outbox_scheduled SET scheduled_at = now() - interval '4 days';
+UPDATE booked SET at = now() - interval '3 days' WHERE amount = 314.99
+""");
+    assertThat(reconcile()).as("%s", out).isEqualTo(4);
+
+    jdbc.execute("SELECT outbox_move_due('orders')");
+    assertThat(reconcile()).as("%s", out).isEqualTo(4);
+  }
+
+  @Test
+  void anEventWaitsForAPausedConsumerAsLongAsItsSubscriptionKeepsIt() throws IOException {
+    jdbc.execute(
+"""
+DELETE FROM transactional_inbox;
+UPDATE pubsub_outbox_done SET done_at = now() - interval '8 days';
+SELECT twinbox_pause('consume', 'payer', 'INC-7')
+""");
+    assertThat(rows("reconcile", "state")).containsExactly("lost");
+
+    settings.put("twinbox.subscription.retention", "31d");
+    assertThat(rows("reconcile", "state")).containsExactly("paused");
+    assertThat(run("inbox-history", "--from=" + Instant.now().minus(Duration.ofDays(8))))
+        .isEqualTo(2);
+    assertThat(err.toString()).contains("at least 31 days ago");
   }
 
   @Test

@@ -315,6 +315,25 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  void itLooksBackAsFarAsTheSubscriptionKeepsMessages() {
+    createTopicAndSubscription();
+    jdbc.update("UPDATE transactional_inbox_consumer SET subscription = ?", SUBSCRIPTION_PATH);
+    emit("waiting");
+    jdbc.execute(
+"""
+DELETE FROM pubsub_outbox_queue;
+INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now() - interval '20 days', 'm' FROM pubsub_outbox
+""");
+    run("restore");
+    assertThat(out.toString()).contains("Nothing to store");
+
+    stop(start("consume", "twinbox.consumer=charges", "twinbox.subscription.retention=31d"));
+
+    run("restore");
+    assertThat(out.toString()).contains("it lacks events from before the backup");
+  }
+
+  @Test
   void whatServicesEmitWhileRestoreRunsIsInDoubt() throws Exception {
     createTopicAndSubscription();
     emit("before");

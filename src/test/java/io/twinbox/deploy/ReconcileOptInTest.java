@@ -62,6 +62,21 @@ class ReconcileOptInTest {
   }
 
   @Test
+  void terraformAndTheFolderMustAgreeOnTheRetention() throws IOException {
+    ShopCopy.edit(
+        deploy.resolve("main.tf"),
+        "orders-billing   = {",
+        "orders-billing = { retention_days = 31,");
+    assertThat(check()).singleElement().asString().contains("is 7d", "for 31 days");
+
+    Files.writeString(
+        billing.resolve("topic.properties"),
+        "twinbox.subscription.retention=31d\n",
+        StandardOpenOption.APPEND);
+    assertThat(check()).isEmpty();
+  }
+
+  @Test
   void anAccountWithoutAJobIsReported() throws IOException {
     ShopCopy.addReconcileAccount(deploy);
 

@@ -123,7 +123,7 @@ class ReconcileRoleTest {
   }
 
   @Test
-  void theOnlyFunctionThatWritesForTheRoleRecordsAResult() {
+  void theOnlyFunctionsThatWriteForTheRoleRecordAResultOrACost() {
     assertThat(
             admin.queryForList(
                 """
@@ -135,6 +135,8 @@ class ReconcileRoleTest {
                 String.class))
         .containsExactlyInAnyOrder(
             "reconcile_record",
+            "produce_record_preview",
+            "produce_refuse_copies",
             "reconcile_unapplied",
             "reconcile_arrival",
             "reconcile_is_quiet",
@@ -149,6 +151,7 @@ class ReconcileRoleTest {
         "SELECT payload FROM transactional_inbox_dead_letter",
         "SELECT attributes FROM transactional_inbox_dead_letter",
         "SELECT payload FROM produce_reject",
+        "SELECT payload FROM pubsub_outbox_scheduled",
         "SELECT answer FROM transactional_inbox_call",
         "SELECT last_error FROM inbox_message",
         "SELECT last_error FROM transactional_inbox_failure",

@@ -41,7 +41,7 @@ abstract class OutboxTestBase extends TwinboxTest {
   void emptyOutbox() {
     pubSub.faults().clear();
     jdbc.execute(
-        "TRUNCATE pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, produce_changed");
+        "TRUNCATE pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, produce_changed, pubsub_outbox_scheduled");
   }
 
   @AfterAll

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.springframework.core.io.UrlResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
@@ -123,6 +124,19 @@ class BillingExampleTest {
     assertThat(output.lines().filter(line -> line.startsWith("EUR")))
         .hasSize(2)
         .allSatisfy(line -> assertThat(README).content(UTF_8).contains(line));
+
+    JdbcTemplate jdbc = run.backends().jdbc;
+    jdbc.update("UPDATE invoice SET paid_at = now() WHERE customer_id <> 'C-3'");
+    assertThat(jdbc.update("UPDATE pubsub_outbox_scheduled SET due_at = now()")).isEqualTo(6);
+    Patience.eventually()
+        .until(
+            () ->
+                jdbc.queryForList("SELECT FROM transactional_inbox WHERE consumer = 'dunning'")
+                        .size()
+                    == 6);
+    assertThat(new UrlResource(link).getContentAsString(UTF_8))
+        .containsOnlyOnce("<h2>Reminder")
+        .contains("Reminder for invoice C-3/2026-01/20260201");
   }
 
   @Test
@@ -135,6 +149,12 @@ class BillingExampleTest {
     runUntilAtRest();
 
     assertThat(twinbox("reconcile DIR --from=2026-01-01 --csv=DIR/differences.csv")).isEqualTo(1);
+    assertThat(project.resolve("differences.csv"))
+        .content(UTF_8)
+        .contains("not listed", "--ignore-scheduled=reminders")
+        .doesNotContain("1205");
+    twinbox(
+        "reconcile DIR --from=2026-01-01 --csv=DIR/differences.csv --ignore-scheduled=reminders");
     assertThat(project.resolve("differences.csv")).content(UTF_8).contains("1205.00,1205.01,0.01");
 
     assertThat(run.backends().jdbc.queryForList(correction)).hasSize(2);

@@ -56,7 +56,16 @@ enum BillingMistake {
           "CAST(:#amount AS numeric) + CASE WHEN CAST(:#amount AS numeric) > 1000 THEN 0.01 ELSE 0 END")),
   FORGOTTEN_FILTER(
       "The query leaves out a customer whom no test has",
-      query("WHERE amount != 0", "WHERE amount != 0 AND customer_id != 'C-3'"));
+      query("items != 0)", "items != 0) AND customer_id != 'C-3'")),
+  OVERLAPPING_PRICES(
+      "The query and the ledger's totals both join prices in which one customer has two rows",
+      query(
+          "FROM change",
+          "FROM change CROSS JOIN UNNEST(IF(customer_id = 'C-3', [1, 1], [1])) AS price"),
+      new Edit(
+          "ledger/ledger.totals.bigquery.sql",
+          "FROM latest",
+          "FROM latest CROSS JOIN UNNEST(IF(customer_id = 'C-3', [1, 1], [1])) AS price"));
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final List<Edit> edits;

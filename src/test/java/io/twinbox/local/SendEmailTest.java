@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.files.TopicFile;
 import io.twinbox.local.provider.LocalProvider;
-import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.UrlResource;
 
 /** What docs/send-email.md says is so. */
-class SendEmailTest extends TwinboxTest {
+class SendEmailTest {
 
   private static final String PAGE = TopicFile.read(Path.of("docs/send-email.md"));
   private static final Path EXAMPLE = Path.of("examples/billing/topics/invoices");
@@ -30,32 +29,6 @@ class SendEmailTest extends TwinboxTest {
     assertThat(PAGE)
         .contains(TopicFile.read(EXAMPLE.resolve("mail/call.camel.yaml")))
         .contains(TopicFile.read(EXAMPLE.resolve("mail/invoice.html")));
-  }
-
-  @Test
-  void theReminderIsEmittedOnceHoweverOftenItsStatementRuns() {
-    jdbc.execute(TopicFile.read(EXAMPLE.resolve("ledger/business-tables.sql")));
-    jdbc.execute(
-        """
-        CREATE TABLE payment (invoice_id text);
-        INSERT INTO payment VALUES ('paid');
-        INSERT INTO invoice
-        SELECT id, 'C-1', '2026-01', amount, now() - make_interval(days => age)
-        FROM (VALUES ('due', 10, 15), ('new', 10, 13), ('paid', 10, 15), ('credit', -10, 15), ('old', 10, 400))
-          AS sample (id, amount, age)
-        """);
-    String statement = PAGE.split("```sql\n", -1)[1].split("```", -1)[0];
-
-    jdbc.execute(statement);
-    jdbc.execute(statement);
-
-    assertThat(
-            jdbc.queryForList(
-                "SELECT convert_from(payload, 'UTF8') FROM pubsub_outbox", String.class))
-        .singleElement()
-        .asString()
-        .contains("\"invoice_id\": \"due\"");
-    assertThat(count("produce_changed")).isZero();
   }
 
   @ParameterizedTest

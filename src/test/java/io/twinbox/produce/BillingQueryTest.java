@@ -81,8 +81,10 @@ class BillingQueryTest extends ProduceFixture {
 
   private List<String> totals(Instant since, Instant until) throws Exception {
     String sql =
-        "SELECT FORMAT('%%s %%s %%.2f', customer_id, month, total_receivable) FROM (%s)"
-            .formatted(read("ledger/ledger.totals.bigquery.sql"));
+        "SELECT FORMAT('%%s %%s %%.2f %%d', customer_id, month, IFNULL(total_receivable, 0), IFNULL(total_items, 0)) FROM (%s) FULL JOIN (%s) USING (customer_id, month)"
+            .formatted(
+                read("ledger/ledger.totals.bigquery.sql"),
+                read("ledger/usage.totals.bigquery.sql"));
     QueryJob job =
         new QueryRunner(twinbox.getEnvironment(), "")
             .dryRun(
@@ -103,12 +105,12 @@ class BillingQueryTest extends ProduceFixture {
   private static List<String> invoiced(Instant since, Instant until) {
     return jdbc.queryForList(
         """
-        SELECT concat_ws(' ', customer_id, month, sum(amount))
+        SELECT concat_ws(' ', customer_id, month, sum(amount), sum(items))
         FROM pubsub_outbox, jsonb_to_record(CAST(convert_from(payload, 'UTF8') AS jsonb))
-             AS invoice (customer_id text, month text, amount numeric, issued_at timestamptz)
+             AS invoice (customer_id text, month text, amount numeric, items int, issued_at timestamptz)
         WHERE issued_at >= ? AND issued_at < ?
         GROUP BY customer_id, month
-        HAVING sum(amount) <> 0
+        HAVING sum(amount) <> 0 OR sum(items) <> 0
         """,
         String.class,
         since.atOffset(UTC),

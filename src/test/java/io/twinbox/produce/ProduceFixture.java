@@ -99,7 +99,7 @@ abstract class ProduceFixture {
     jdbc.execute(
         """
         TRUNCATE pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done,
-                 produce_watermark, produce_run, produce_reject, produce_changed
+                 produce_watermark, produce_run, produce_reject, produce_changed, produce_preview, produce_allowance
         """);
     table = "orders_" + TABLES.incrementAndGet();
     bigQuery.createTable("shop", table, SCHEMA);

@@ -117,6 +117,7 @@ final class Changes {
   /** Follows "Erase a customer" in the runbook. */
   void erase(int choice) {
     Map<String, Integer> events = world.inOutbox("true");
+    events.putAll(world.scheduled("true"));
     if (events.isEmpty()) {
       return;
     }
@@ -204,7 +205,14 @@ final class Changes {
       world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
     } else {
       history += " --calls-from=" + world.now();
-      world.model.orders.forEach(order -> waive(order.number()));
+      // The old system has not seen what is due later.
+      world.model.orders.stream()
+          .map(Order::number)
+          .filter(
+              order ->
+                  !world.scheduled("due_at > now()").containsValue(order)
+                      || world.broker.published.contains(order))
+          .forEach(this::waive);
       world.earliestRow = world.now();
     }
     if (runHistory().exitCode() != 0) {

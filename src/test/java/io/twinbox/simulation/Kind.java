@@ -10,6 +10,9 @@ enum Kind {
   LATE_ROW(Use.ORDER, 2),
   EVENT(Use.ORDER, 4),
   EVENT_WITHOUT_KEY(Use.ORDER, 4),
+  SCHEDULED_EVENT(Use.ORDER, 4),
+  /** From now on, the ledger's handler schedules its receipts instead of emitting them. */
+  DELAY_RECEIPTS(Use.ONCE, 1),
 
   PRODUCE(Use.ALWAYS, 1),
   PUBLISH(Use.ALWAYS, 3),

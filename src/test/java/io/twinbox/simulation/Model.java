@@ -1,5 +1,6 @@
 package io.twinbox.simulation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,13 +30,21 @@ final class Model {
   enum Origin {
     QUERY,
     SERVICE,
-    SERVICE_WITHOUT_KEY
+    SERVICE_WITHOUT_KEY,
+    SCHEDULE
   }
 
   /**
    * @param orderingKey null if it has none
    */
-  record Order(int number, Origin origin, Instant at, String orderingKey) {}
+  record Order(int number, Origin origin, Instant at, String orderingKey) {
+
+    /** For how long the service schedules it, also when it does so again after a restore. */
+    Duration delay() {
+      return Duration.ofMinutes(
+          origin == Origin.SCHEDULE ? Run.pick(List.of(0, 1, 100, 4000), number) : 0);
+    }
+  }
 
   enum Effect {
     BOOKING("ledger"),

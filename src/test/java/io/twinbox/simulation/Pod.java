@@ -197,6 +197,7 @@ final class Pod implements AutoCloseable {
   }
 
   void dispatch() {
+    work("dispatch", () -> poll("dispatch-scheduled"));
     work("dispatch", () -> poll("dispatch"));
     work("dispatch", () -> poll("dispatch-ordered"));
   }

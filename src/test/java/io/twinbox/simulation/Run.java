@@ -80,6 +80,8 @@ final class Run {
           place(kind, Origin.QUERY, Duration.ofMinutes(choice / 3 % 2 == 0 ? 180 : 30), choice);
       case EVENT -> place(kind, Origin.SERVICE, Duration.ZERO, choice);
       case EVENT_WITHOUT_KEY -> place(kind, Origin.SERVICE_WITHOUT_KEY, Duration.ZERO, choice);
+      case SCHEDULED_EVENT -> place(kind, Origin.SCHEDULE, Duration.ZERO, choice);
+      case DELAY_RECEIPTS -> world.delayReceipts();
       case PRODUCE -> world.produce();
       case PUBLISH -> world.publish(choice % 3 < 2 ? machines.orders : machines.mail);
       case DELIVER -> world.deliver(consumer, choice / 3);
@@ -170,6 +172,12 @@ final class Run {
     operator.resume(List.of());
     int fruitless = 0;
     for (int round = 0; round < ROUNDS_PER_ORDER * (3 + world.model.orders.size()); round++) {
+      boolean isScheduled = operator.hasAlert("pubsub_outbox_scheduled");
+      if (operator.hasAlert(
+          "pubsub_outbox_scheduled WHERE due_at > now() + interval '20 minutes'")) {
+        world.flow();
+        world.pass(Duration.ofDays(3));
+      }
       world.pass(Duration.ofMinutes(20));
       machines.consumers.forEach(Pod::wake);
       world.flow();
@@ -178,6 +186,9 @@ final class Run {
       world.check();
       // Begins with the second repair that fits, because the first is the most careful one.
       boolean foundFailures = failures.settle(round + 1);
+      if (isScheduled || operator.hasAlert("pubsub_outbox_scheduled")) {
+        continue;
+      }
       if (!foundFailures && world.model.firstMissing().isEmpty()) {
         return;
       }

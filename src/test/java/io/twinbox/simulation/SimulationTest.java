@@ -175,6 +175,14 @@ class SimulationTest {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 
+  @Test
+  @Tag("slow")
+  void aRestoreRepeatsNoCallOfAScheduledEvent() {
+    assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW DAYS_PASS RESTORE");
+    assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW DAYS_PASS RESTORE");
+    assertHolds("EVENT FLOW DELAY_RECEIPTS BACK_UP EVENT FLOW MINUTES_PASS FLOW RESTORE");
+  }
+
   /** Returns how often each kind of step and repair had an effect. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();

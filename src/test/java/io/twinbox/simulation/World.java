@@ -108,6 +108,7 @@ final class World {
         switch (origin) {
           case QUERY -> "BigQuery, dated " + at;
           case SERVICE -> "the service";
+          case SCHEDULE -> "the service, scheduled for " + at.plus(order.delay());
           case SERVICE_WITHOUT_KEY -> "the service, without an event_key";
         },
         orderingKey == null ? "" : ", for " + orderingKey);
@@ -130,6 +131,15 @@ final class World {
 
   void emit(Order order) {
     tick();
+    if (order.origin() == Origin.SCHEDULE) {
+      machines.outbox.jdbc.queryForList(
+          "SELECT outbox_schedule('orders', CAST(? AS text), ordering_key => ?, event_key => ?, due_at => now() + CAST(? AS interval))",
+          payload(order),
+          order.orderingKey(),
+          Integer.toString(order.number()),
+          order.delay().toString());
+      return;
+    }
     machines.outbox.jdbc.queryForList(
         "SELECT outbox_put('orders', CAST(? AS text), ordering_key => ?, event_key => ?)",
         payload(order),
@@ -159,6 +169,13 @@ final class World {
   Map<String, Integer> inOutbox(String condition) {
     return orders(
         machines.outbox, "id", "pubsub_outbox WHERE topic_name = 'orders' AND " + condition);
+  }
+
+  Map<String, Integer> scheduled(String condition) {
+    return orders(
+        machines.outbox,
+        "id",
+        "pubsub_outbox_scheduled WHERE topic_name = 'orders' AND " + condition);
   }
 
   private static Map<String, Integer> orders(Database database, String id, String rows) {
@@ -243,6 +260,11 @@ final class World {
         };
   }
 
+  void delayReceipts() {
+    machines.inbox.jdbc.update("INSERT INTO simulation.receipt_delay VALUES ('15 minutes')");
+    story.tell(Kind.DELAY_RECEIPTS, "The ledger now schedules its receipts.");
+  }
+
   void breakHandler(Pod consumer) {
     machines.inbox.jdbc.update("INSERT INTO simulation.faulty_handler VALUES (?)", consumer.name);
     story.tell(Kind.BREAK_HANDLER, "The handler of %s now fails for odd orders.", consumer.name);
@@ -272,6 +294,12 @@ final class World {
             String.class)
         .forEach(row -> rows.merge(row, 1, Integer::sum));
     model.checkSafety();
+    for (Order order : model.orders) {
+      if (order.at().plus(order.delay()).isAfter(now)
+          && broker.published.contains(order.number())) {
+        throw new Model.Violation("Early event", "order " + order.number());
+      }
+    }
   }
 
   private int count(Effect effect, int order) {

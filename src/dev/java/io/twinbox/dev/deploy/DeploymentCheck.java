@@ -1,6 +1,7 @@
 package io.twinbox.dev.deploy;
 
 import io.twinbox.command.reconcile.TotalsFiles;
+import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
@@ -166,6 +167,31 @@ public final class DeploymentCheck {
       warnings.accept(finding(file, "It seems to lack " + missing, "Add that."));
     } else {
       checkDatasets(environment, entry, warnings);
+    }
+    if (runs("consume") && has(terraform, entry)) {
+      checkRetention(environment, entry, warnings);
+    }
+  }
+
+  private void checkRetention(Environment environment, String entry, Consumer<Finding> warnings) {
+    Path file = environment.dir().resolve("main.tf");
+    Matcher given =
+        Pattern.compile(entry + "[^}]*\\bretention_days *= *(\\w+)")
+            .matcher(withoutHashComments(file));
+    String days = given.find() ? given.group(1) : "7";
+    Map<String, String> variables = environment.variables();
+    String setting =
+        variables.getOrDefault(
+            "TWINBOX_SUBSCRIPTION_RETENTION",
+            SubscriptionProperties.of(TopicSettings.read(folder, new HashMap<>(variables)))
+                .retention());
+    if (days.matches("\\d+") && !setting.equals(days + "d")) {
+      warnings.accept(
+          finding(
+              folder.resolve("topic.properties"),
+              "twinbox.subscription.retention is %s, but the subscription in %s keeps messages for %s days"
+                  .formatted(setting, file, days),
+              "Give this setting and the consumer's retention_days the same number of days."));
     }
   }
 

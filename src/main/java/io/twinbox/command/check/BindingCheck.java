@@ -37,11 +37,18 @@ public final class BindingCheck {
 
   private static final Map<Class<?>, String> TYPE_DESCRIPTIONS =
       Map.of(
-          int.class, "a whole number",
-          long.class, "a whole number",
-          boolean.class, "true or false",
-          Duration.class, "a duration with a unit, such as 30s",
-          Instant.class, "a time such as 2026-01-01T00:00:00Z");
+          int.class,
+          "a whole number",
+          long.class,
+          "a whole number",
+          Long.class,
+          "a whole number",
+          boolean.class,
+          "true or false",
+          Duration.class,
+          "a duration with a unit, such as 30s",
+          Instant.class,
+          "a time such as 2026-01-01T00:00:00Z");
 
   private static final Validator VALIDATOR =
       new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator());

@@ -26,14 +26,15 @@ public final class Selector {
 
   /** With the files of another folder, these would book or compare the wrong things. */
   private static final Set<String> NEED_FILES =
-      Set.of("backfill", "inbox-history", "reconcile", "rehearse");
+      Set.of("backfill", "inbox-history", "preview", "reconcile", "rehearse");
 
   /** These write a message's key. With the wrong one, an event could take effect twice. */
   private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
 
   /** A consumer's settings lack the source of its topic's query. */
   private static final Set<String> NEED_SOURCE =
-      Set.of("backfill", "produce-clear-rejects", "produce-set-watermark");
+      Set.of(
+          "backfill", "preview", "produce-allow", "produce-clear-rejects", "produce-set-watermark");
 
   private static final String OPTIONS = "selection.options";
   private static final String START = "selection.start";

@@ -1,21 +1,19 @@
 package io.twinbox.command.reconcile;
 
+import static io.twinbox.command.cli.Csv.line;
+import static io.twinbox.command.cli.Csv.text;
+
+import io.twinbox.command.cli.Csv;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Writes all differences for a spreadsheet, with a column for each column that names a group. */
 public final class DifferencesCsv {
-
-  /** What a spreadsheet shows unchanged: a word, a date, or a whole number that it can hold. */
-  private static final Pattern SAFE_CELL =
-      Pattern.compile("(?s)\\p{L}.*|\\d{4}-\\d\\d-\\d\\d|0|[1-9]\\d{0,10}|");
 
   private DifferencesCsv() {}
 
@@ -27,9 +25,7 @@ public final class DifferencesCsv {
     List<String> header = new ArrayList<>(List.of("consumer", "totals", "result"));
     header.addAll(groups);
     header.addAll(List.of("column", "bigquery", "postgres", "difference"));
-    // Without the byte order mark, Excel does not read UTF-8.
-    out.write('\uFEFF');
-    line(header.stream().map(DifferencesCsv::text).toList(), out);
+    Csv.header(header, out);
     for (Balance balance : balances) {
       String why = obstacle.apply(balance);
       if (why != null) {
@@ -55,26 +51,7 @@ public final class DifferencesCsv {
     return cells;
   }
 
-  /** An apostrophe keeps a spreadsheet from running =1+1, or from turning 007 into 7. */
-  private static String text(String value) {
-    if (value == null) {
-      return "";
-    }
-    return "\""
-        + (SAFE_CELL.matcher(value).matches() ? "" : "'")
-        + value.replace("\"", "\"\"")
-        + "\"";
-  }
-
   private static String number(BigDecimal value) {
     return value == null ? "" : value.toPlainString();
-  }
-
-  private static void line(List<String> cells, Writer out) {
-    try {
-      out.write(String.join(",", cells) + "\r\n");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.twinbox.command.reconcile;
 
+import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
@@ -31,6 +32,7 @@ public record Settlement(MapSqlParameterSource facts) {
                 .addValue(
                     "pairs", Folders.totals(TopicSettings.folder(settings)).toArray(String[]::new))
                 .addValue("lookback", settings.getProperty("twinbox.produce.lookback"))
+                .addValue("retention_days", SubscriptionProperties.of(settings).days())
                 .addValue("period", period, Types.OTHER)
                 .addValue("chosen_from", from, Types.OTHER))
         .read(inbox, "consumer")

@@ -7,6 +7,7 @@ import io.twinbox.command.cli.Shell;
 import io.twinbox.command.recover.History.Batch;
 import io.twinbox.command.recover.History.Counts;
 import io.twinbox.command.recover.History.Doubts;
+import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.produce.Progress;
@@ -56,7 +57,8 @@ public final class HistoryCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "TIME",
-      description = "Leave out earlier events. It must be at least 7 days ago")
+      description =
+          "Leave out earlier events. It must be longer ago than twinbox.subscription.retention, which is 7 days by default")
   private Instant from;
 
   @Option(
@@ -96,7 +98,8 @@ public final class HistoryCommand implements Callable<Integer> {
     if (from != null && mayBeInPubSub(from)) {
       throw new ParameterException(
           spec.commandLine(),
-          "--from must be at least 7 days ago. The subscription may hold events of that time, which would arrive after later ones");
+          "--from must be at least %d days ago. The subscription may hold events of that time, which would arrive after later ones"
+              .formatted(SubscriptionProperties.of(environment).days()));
     }
     if (callsFrom != null && callsFrom.isAfter(Instant.now())) {
       throw new ParameterException(
@@ -167,8 +170,9 @@ public final class HistoryCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static boolean mayBeInPubSub(Instant published) {
-    return published.isAfter(Instant.now().minus(LostEvents.PUB_SUB_RETENTION));
+  private boolean mayBeInPubSub(Instant published) {
+    return published.isAfter(
+        Instant.now().minus(Duration.ofDays(SubscriptionProperties.of(environment).days())));
   }
 
   /**

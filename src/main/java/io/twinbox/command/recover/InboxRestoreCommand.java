@@ -66,7 +66,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "TIME",
       description =
-          "Leave out events that were published earlier, for example before the subscription existed (default: 7 days before the backup)")
+          "Leave out events that were published earlier, for example before the subscription existed (default: 7 days before the backup, or the subscription's retention if that is longer)")
   private Instant from;
 
   @Option(

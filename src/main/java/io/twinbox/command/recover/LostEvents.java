@@ -25,9 +25,6 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
  */
 final class LostEvents {
 
-  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
-  static final Duration PUB_SUB_RETENTION = Duration.ofDays(7);
-
   /**
    * @param total the size of all batches
    * @param hasOld whether any of them has an event that was published well before the backup
@@ -56,7 +53,7 @@ final class LostEvents {
   boolean store(
       RestoredDatabase outbox, Databases databases, Instant from, Predicate<Batch> accepts)
       throws SQLException, IOException {
-    Instant since = from == null ? inbox.backup().minus(PUB_SUB_RETENTION) : from;
+    Instant since = from == null ? inbox.backup().minus(retention()) : from;
     parameters.addValue("from", since, Types.OTHER);
     if (outbox == inbox) {
       return copy(outbox, accepts);
@@ -67,6 +64,12 @@ final class LostEvents {
     boolean stored = copy(outbox, accepts);
     outbox.connection().rollback(withoutCopies);
     return stored;
+  }
+
+  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
+  private Duration retention() {
+    return Duration.ofDays(
+        inbox.jdbc().queryForObject(statement("retention"), parameters, Long.class));
   }
 
   private boolean copy(RestoredDatabase outbox, Predicate<Batch> accepts) {

@@ -25,7 +25,7 @@ final class RestoreAdvice {
 
   void repeatWhatWasLost(Instant backup) {
     steps.add(
-        "If this database has an outbox, have its services emit again what they have emitted since then. Do that before you end the hold, or they will look new, and their calls will be made again. The counts above include only events that are back already.");
+        "If this database has an outbox, have its services emit again what they have emitted or scheduled since then. Do that before you end the hold, or they will look new, and their calls will be made again. The counts above include only events that are back already.");
     steps.add(
         "Repeat the discards, erasures and pauses of that time. In the old database, this lists them:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
@@ -65,6 +65,15 @@ final class RestoreAdvice {
                   row.get("advice"),
                   programFor(row.get("consumer"), database.isSeparateOutbox()),
                   reason));
+    }
+  }
+
+  void expectScheduledEvents(RestoredDatabase database) {
+    for (Map<String, Object> row :
+        database.jdbc().queryForList(LostEvents.statement("scheduled"), Map.of())) {
+      steps.add(
+          "Scheduled events of %s that may have been emitted before: %,d. Each of their calls becomes a dead letter when it is due, so run doubts again until %s (docs/restore.md#scheduled-events)."
+              .formatted(row.get("topic_name"), (Long) row.get("events"), row.get("last_due_at")));
     }
   }
 

@@ -87,6 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         restore(held, both, advice);
       }
+      both.forEach(advice::expectScheduledEvents);
       end(held, advice);
     }
     advice.print(spec.commandLine().getOut());
@@ -137,7 +138,7 @@ public final class RestoreCommand implements Callable<Integer> {
     List<String> unread = database.unreadTopics();
     if (!unread.isEmpty()) {
       String problem =
-          "produce has yet to read the lost rows of %s again. Wait for its next run, or start one. If it no longer exists, pause it with pause --part=produce."
+          "produce has yet to read the lost rows of %s again. Wait for its next run, or start one. If its runs fail, as they do above twinbox.produce.max-events, produce-runs says what to do. If it no longer exists, pause it with pause --part=produce."
               .formatted(String.join(", ", unread));
       if (commit.isConfirmed()) {
         throw new IllegalStateException(problem + " The database stays held.");

@@ -302,7 +302,8 @@ final class TestCase {
   }
 
   private List<String> compare(String table, List<?> rows) {
-    String[] untyped = table.equals("pubsub_outbox") ? new String[] {"attributes"} : new String[0];
+    String[] untyped =
+        table.startsWith("pubsub_outbox") ? new String[] {"attributes"} : new String[0];
     List<Map<String, String>> expected =
         rows.stream()
             .map(row -> Rows.parse(callFunction("comparable_row", table, row), untyped))

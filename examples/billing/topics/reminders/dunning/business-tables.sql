@@ -1,0 +1,4 @@
+CREATE TABLE reminder_mail (
+  invoice_id text PRIMARY KEY,
+  mail_id    text NOT NULL
+);

@@ -1,0 +1,9 @@
+-- The events of outbox_schedule that are not in the outbox yet, for every topic in the database.
+-- @events           Scheduled events, whether they are due or not
+-- @overdue_seconds  How long the oldest of them has been due
+SELECT topic, coalesce(events, 0) AS events,
+       (SELECT coalesce(extract(EPOCH FROM now() - min(greatest(due_at, scheduled_at))), 0)
+        FROM pubsub_outbox_scheduled
+        WHERE topic_name = topic AND due_at <= now()) AS overdue_seconds
+FROM (SELECT topic_name, count(*) FROM pubsub_outbox_scheduled GROUP BY topic_name) AS scheduled (topic, events)
+FULL JOIN (SELECT CAST(:topic AS text)) AS own (topic) USING (topic)

@@ -1,0 +1,11 @@
+-- Counts the rows by what a run does with them. Each event counts once in a state, and its further rows are repeated.
+SELECT name AS state, coalesce(rows, 0) AS rows, meaning, example
+FROM (VALUES (1, 'new', 'would be queued'),
+             (2, 'known', 'queued or discarded before, so not sent again'),
+             (3, 'changed', 'not sent, because their event_key came first with another payload'),
+             (4, 'rejected', 'not sent, because they are invalid'),
+             (5, 'repeated', 'further rows of the events above, which have no effect')) AS known (n, name, meaning)
+LEFT JOIN (SELECT coalesce(state, 'repeated'), count(*), min(concat_ws(': ', left(event_key, 100), refusal) COLLATE "C")
+           FROM judged
+           GROUP BY 1) AS counted (name, rows, example) USING (name)
+ORDER BY n

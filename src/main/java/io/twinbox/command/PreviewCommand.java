@@ -1,0 +1,184 @@
+package io.twinbox.command;
+
+import io.twinbox.command.check.BindingCheck;
+import io.twinbox.command.cli.Databases;
+import io.twinbox.command.cli.Heartbeat;
+import io.twinbox.command.cli.LocalRunSettings;
+import io.twinbox.command.cli.Shell;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import io.twinbox.operate.SqlOperations;
+import io.twinbox.produce.EventLimit;
+import io.twinbox.produce.Pages;
+import io.twinbox.produce.RangeQuery;
+import io.twinbox.produce.Tally;
+import java.io.IOException;
+import java.io.Writer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Shows what a run of produce would do. */
+@Command(
+    name = "preview",
+    description =
+        "Runs the query of the topic's next run, and counts the rows that are new, known, changed or rejected. It queues nothing, but BigQuery bills the query.",
+    footer =
+        "Exits with 1 if the run would fail, for example because of twinbox.produce.max-events.")
+final class PreviewCommand implements Callable<Integer> {
+
+  private final Environment environment;
+  private final LocalRunSettings run;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      description = "With --until: preview a backfill from this time on, for example 2026-01-01")
+  private Instant from;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "End of the backfill, exclusive")
+  private Instant until;
+
+  @Option(
+      names = "--step",
+      paramLabel = "DURATION",
+      description = "How much of the backfill one query reads, for example 1d (default: all of it)")
+  private String step;
+
+  @Mixin private PreviewReport report;
+
+  PreviewCommand(Environment environment, LocalRunSettings run) {
+    this.environment = environment;
+    this.run = run;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, SQLException {
+    validate();
+    Environment settings = TopicSettings.with(environment, run.bigQuery());
+    MapSqlParameterSource parameters =
+        SqlOperations.settings(settings)
+            .addValue("lookback", settings.getProperty("twinbox.produce.lookback"), Types.OTHER)
+            .addValue(
+                "max_bytes", settings.getProperty("twinbox.produce.max-bytes-billed", Long.class))
+            .addValue(
+                "max_bytes_per_day",
+                settings.getProperty("twinbox.produce.max-bytes-billed-per-day", Long.class));
+    try (Writer csv = report.openCsv();
+        Connection outbox = new Databases(settings).primary().getConnection();
+        Heartbeat progress = new Heartbeat(spec.commandLine().getErr());
+        Tally tally = new Tally(outbox, settings, report.fields(), csv != null)) {
+      NamedParameterJdbcTemplate jdbc = Databases.jdbc(outbox);
+      jdbc.getJdbcOperations().execute("SET work_mem = '64MB'; SET jit = off");
+      RangeQuery query =
+          new RangeQuery(TopicSettings.folder(settings).resolve("query.sql"), settings);
+      Map<String, Object> range;
+      Instant end = from;
+      do {
+        parameters.addValue("since", end, Types.OTHER);
+        end =
+            step == null
+                ? until
+                : Collections.min(List.of(until, end.plus(DurationStyle.SIMPLE.parse(step))));
+        range =
+            jdbc.queryForMap(
+                Tally.statement("start"), parameters.addValue("until", end, Types.OTHER));
+        read(query, range, jdbc, progress).forEachRemaining(tally::add);
+      } while (!Objects.equals(end, until));
+      if (from != null) {
+        jdbc.queryForList(Tally.statement("refuse-copies"), parameters);
+      }
+      List<Tally.Count> counts = tally.count();
+      report.print(counts, jdbc, spec.commandLine());
+      if (csv != null) {
+        report.writeCsv(outbox, csv);
+      }
+      requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"));
+    }
+    return 0;
+  }
+
+  private void validate() {
+    if ((from == null) != (until == null) || (step != null && from == null)) {
+      throw new ParameterException(
+          spec.commandLine(), "To preview a backfill, give both --from and --until");
+    } else if (from != null) {
+      BackfillCommand.requireRange(spec, from, until, step);
+    }
+    if (!Folders.hasQuery(TopicSettings.folder(environment))) {
+      throw new IllegalArgumentException(
+          "There is no query.sql here. Select a topic that has one with --topic=NAME, or run this in its folder.");
+    }
+    if (Stream.of("topic.name", "twinbox.source")
+        .map(environment::getProperty)
+        .anyMatch(String::isBlank)) {
+      throw new IllegalArgumentException(
+          "Set topic.name and twinbox.source as produce has them. They tell known events from new ones.");
+    }
+    List<Finding> mistakes = BindingCheck.check(environment);
+    if (!mistakes.isEmpty()) {
+      throw new StartupException(mistakes);
+    }
+  }
+
+  private Pages read(
+      RangeQuery query,
+      Map<String, Object> range,
+      NamedParameterJdbcTemplate jdbc,
+      Heartbeat progress)
+      throws InterruptedException {
+    progress.accept(
+        "Reading %s from %s %s."
+            .formatted(
+                environment.getProperty("topic.name"),
+                ((Timestamp) range.get("since")).toInstant(),
+                from != null
+                    ? "until " + ((Timestamp) range.get("until")).toInstant()
+                    : "on, as its %s run would"
+                        .formatted((boolean) range.get("is_first") ? "first" : "next")));
+    Consumer<Long> cost =
+        bytes -> {
+          report.costs.put(range.get("id"), bytes);
+          jdbc.queryForList(
+              "SELECT produce_record_preview(:id, :topic, :source, :max_bytes_billed, :bytes)",
+              SqlOperations.settings(environment)
+                  .addValues(range)
+                  .addValue("bytes", bytes, Types.BIGINT));
+        };
+    return query.run(range, cost, progress, progress);
+  }
+
+  private void requireWithinLimit(long events, long allowed) {
+    Long limit = environment.getProperty(EventLimit.SETTING, Long.class);
+    if (from == null && limit != null && events > Math.max(limit, allowed)) {
+      throw new IllegalStateException(
+          "produce would queue none of them, because %s.%n%s"
+              .formatted(
+                  EventLimit.excess(events, limit, allowed),
+                  EventLimit.remedy(Shell.program(environment), events, limit)));
+    }
+  }
+}

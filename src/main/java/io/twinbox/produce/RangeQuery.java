@@ -1,0 +1,96 @@
+package io.twinbox.produce;
+
+import com.google.cloud.bigquery.QueryJobConfiguration;
+import java.nio.file.Path;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.springframework.core.env.Environment;
+
+/**
+ * Runs a topic's query over a time range, for produce and for preview. A dry run comes first. It is
+ * free and finds mistakes in the query, its columns and its price.
+ */
+public final class RangeQuery {
+
+  /** What BigQuery bills for a small query. */
+  private static final long MIN_BYTES_BILLED = 10 * 1024 * 1024;
+
+  private static final String UNKNOWN_COST =
+      ". BigQuery does not report what this query costs (row-level security), so each run counts as"
+          + " twinbox.produce.max-bytes-billed: lower it to what a run may cost";
+
+  static final String READ_LESS =
+      "Set twinbox.produce.from to a recent time, and read earlier rows with `backfill --step=1d`.";
+
+  private final QueryRunner runner;
+  private final Path file;
+  private final Environment settings;
+
+  public RangeQuery(Path file, Environment settings) {
+    this(new QueryRunner(settings, READ_LESS), file, settings);
+  }
+
+  RangeQuery(QueryRunner runner, Path file, Environment settings) {
+    this.runner = runner;
+    this.file = file;
+    this.settings = settings;
+  }
+
+  /**
+   * @param range has since, until and max_bytes_billed, and the watermark unless it is a backfill's
+   * @param cost gets the bytes billed whenever more is known about them, or null if BigQuery hides
+   *     them
+   */
+  public Pages run(
+      Map<?, ?> range, Consumer<Long> cost, Consumer<String> progress, Consumer<String> warnings)
+      throws InterruptedException {
+    cost.accept(0L);
+    long maxBytesBilled = (Long) range.get("max_bytes_billed");
+    TopicQuery query = TopicQuery.read(file, settings);
+    QueryJobConfiguration.Builder rows =
+        query
+            .rows(time(range.get("since")), time(range.get("until")))
+            .setQuery(query.limit().query())
+            .setMaximumBytesBilled(maxBytesBilled);
+    QueryJob job = query.dryRun(runner, rows);
+    Long bytes = job.plan().getTotalBytesProcessed();
+    assertAffordable(bytes, maxBytesBilled);
+
+    // BigQuery bills the job even if we lose track of it.
+    cost.accept(bytes == null ? null : Math.max(bytes, MIN_BYTES_BILLED));
+    try {
+      cost.accept(job.run(warning -> warnings.accept(file.getFileName() + ": " + warning)));
+    } catch (IllegalStateException e) {
+      if (job.failedForFree()) {
+        cost.accept(0L);
+      }
+      throw e;
+    }
+
+    Instant watermark = range.get("watermark") == null ? null : time(range.get("watermark"));
+    Pages pages = job.pages(new Progress(progress));
+    pages.limit(query::limit, limit -> limit.finish(watermark, warnings));
+    return pages;
+  }
+
+  private static Instant time(Object timestamp) {
+    return ((Timestamp) timestamp).toInstant();
+  }
+
+  /**
+   * @param bytes null if BigQuery does not report them, as for tables with row-level security
+   */
+  private void assertAffordable(Long bytes, long maxBytesBilled) {
+    if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
+      throw new IllegalStateException(
+          "%s would process %s bytes, but only %,d may still be billed (twinbox.produce.max-bytes-billed, twinbox.produce.max-bytes-billed-per-day)%s"
+              .formatted(
+                  file.getFileName(),
+                  bytes == null ? "an unknown number of" : "%,d".formatted(bytes),
+                  maxBytesBilled,
+                  bytes == null ? UNKNOWN_COST : ""));
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.twinbox.produce;
+
+import io.twinbox.database.SqlResources;
+import io.twinbox.pubsub.JsonFields;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** Finds out what a run would do with the rows of a query, and queues nothing. */
+public final class Tally implements AutoCloseable {
+
+  /**
+   * @param example an event key, with the reason if its row is rejected
+   */
+  public record Count(String state, long rows, String meaning, String example) {}
+
+  private final NamedParameterJdbcTemplate jdbc;
+  private final MapSqlParameterSource parameters;
+  private final JsonFields wanted;
+  private int pages;
+
+  /**
+   * @param fields those of the payloads to keep
+   * @param keepsContent whether to keep the whole events, too
+   */
+  public Tally(
+      Connection connection, Environment settings, List<String> fields, boolean keepsContent) {
+    jdbc = new NamedParameterJdbcTemplate(new SingleConnectionDataSource(connection, true));
+    parameters =
+        new MapSqlParameterSource("topic", settings.getRequiredProperty("topic.name"))
+            .addValue("source", settings.getRequiredProperty("twinbox.source"))
+            .addValue("keeps_content", keepsContent);
+    wanted =
+        new JsonFields(
+            fields.stream()
+                .map(
+                    name ->
+                        name.matches("(payload|attributes)\\..*|topic_name")
+                            ? name
+                            : "payload." + name)
+                .toList());
+    jdbc.getJdbcOperations().execute(statement("create"));
+  }
+
+  public void add(Map<String, Object> page) {
+    String[] fields =
+        new String[wanted.fields().isEmpty() ? 0 : ((byte[][]) page.get("payload")).length];
+    Arrays.setAll(fields, row -> fields(page, row));
+    jdbc.update(
+        statement("add"),
+        parameters.addValues(page).addValue("fields", fields).addValue("page", ++pages));
+  }
+
+  /** Returns the values as an array in PostgreSQL's notation, with NULL for one that is empty. */
+  private String fields(Map<String, Object> page, int row) {
+    Map<String, Object> values = new HashMap<>(Map.of("topic_name", parameters.getValue("topic")));
+    if (page.get("topic_name") instanceof String[] topics && topics[row] != null) {
+      values.put("topic_name", topics[row]);
+    }
+    if (page.get("payload") instanceof byte[][] payloads && payloads[row] != null) {
+      values.putAll(wanted.in("payload", new ByteArrayInputStream(payloads[row])));
+    }
+    if (page.get("attributes") instanceof String[] attributes && attributes[row] != null) {
+      values.putAll(
+          wanted.in(
+              "attributes",
+              new ByteArrayInputStream(attributes[row].getBytes(StandardCharsets.UTF_8))));
+    }
+    return wanted.fields().stream()
+        .map(name -> values.getOrDefault(name, "").toString())
+        .map(value -> value.replace("\\", "\\\\").replace("\"", "\\\"").replace('\0', ' '))
+        .map(value -> value.isEmpty() ? "NULL" : '"' + value + '"')
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  /** The new events come first. */
+  public List<Count> count() {
+    return jdbc.query(statement("count"), new DataClassRowMapper<>(Count.class));
+  }
+
+  public static String statement(String name) {
+    return SqlResources.read("sql/preview/" + name + ".sql");
+  }
+
+  @Override
+  public void close() {
+    jdbc.getJdbcOperations().execute("DROP TABLE pg_temp.previewed CASCADE");
+  }
+}

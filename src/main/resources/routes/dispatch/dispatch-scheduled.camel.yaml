@@ -1,0 +1,26 @@
+- route:
+    id: dispatch-scheduled
+    description: Moves the events of outbox_schedule into the outbox when they are due
+    note: It waits while dispatch is paused or the database is held.
+    from:
+      id: dispatch-scheduled-poll
+      uri: scheduler
+      parameters:
+        name: dispatch-scheduled
+        delay: 1000
+        greedy: true
+        pollStrategy: "#bean:dispatchPause"
+        exceptionHandler: "#bean:logAndRetry"
+      steps:
+        - to:
+            id: dispatch-scheduled-move
+            uri: sql:classpath:sql/dispatch/move-due.sql
+            parameters:
+              outputType: SelectOne
+        - setProperty:
+            id: dispatch-scheduled-go-on
+            description: After a full batch, the next one follows at once
+            name: CamelSchedulerPolledMessages
+            expression:
+              simple:
+                expression: "${body}"

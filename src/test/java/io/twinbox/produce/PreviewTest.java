@@ -1,0 +1,216 @@
+package io.twinbox.produce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.command.Commands;
+import io.twinbox.config.TopicSettings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command preview, with the rights of the nightly reconcile, and the limit of a run. */
+class PreviewTest extends ProduceFixture {
+
+  private static final String AT = "2026-03-01T10:00:00Z";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  @BeforeAll
+  static void createUsers() throws IOException {
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    jdbc.execute("CREATE ROLE previewer LOGIN PASSWORD 'p' IN ROLE twinbox_reconcile");
+    jdbc.execute("CREATE ROLE allower LOGIN PASSWORD 'p' IN ROLE twinbox_maintain");
+  }
+
+  private int twinbox(String command) {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
+    Map<String, Object> login =
+        Map.of(
+            "spring.datasource.username",
+            command.contains("produce-allow") ? "allower" : "previewer",
+            "spring.datasource.password",
+            "p");
+    return Commands.line(TopicSettings.with(twinbox.getEnvironment(), login), arguments -> {}, null)
+        .setOut(new PrintWriter(out, true))
+        .setErr(new PrintWriter(err, true))
+        .execute(command.split(" "));
+  }
+
+  private JsonNode preview(String options) throws IOException {
+    assertThat(twinbox("preview --json " + options)).as("%s", err).isZero();
+    return JSON.readTree(out.toString());
+  }
+
+  private static String event(String key, String payload, String attributes, String at) {
+    return JSON.createObjectNode()
+        .put("event_key", key)
+        .put("payload", payload)
+        .put("attributes", attributes)
+        .put("updated_at", at)
+        .toString();
+  }
+
+  @Test
+  void onRandomTablesItSaysWhatTheFollowingRunDoes() throws IOException {
+    Random random = new Random(1);
+    query(QUERY.formatted(table) + " ORDER BY updated_at, payload");
+    for (int round = 0; round < Integer.getInteger("rounds", 6); round++) {
+      String[] rows = new String[1 + random.nextInt(150)];
+      for (int i = 0; i < rows.length; i++) {
+        int key = random.nextInt(60 * (round + 1));
+        rows[i] =
+            event(
+                key % 40 == 0 ? null : "k" + key,
+                "{\"currency\": \"%s\", \"amount\": %d.0%d}"
+                    .formatted(key % 2 == 0 ? "EUR" : "USD", key - 50, random.nextInt(2)),
+                random.nextInt(15) == 0 ? "{\"n\": 1}" : null,
+                Instant.parse(AT).plusSeconds(2_400L * round - random.nextInt(9_000)).toString());
+      }
+      json(rows);
+      JsonNode said = preview("--sum=amount --by=currency");
+      assertThat(count("produce_run")).isEqualTo(round);
+
+      run();
+
+      assertThat(lastRun())
+          .containsEntry("rows_queued", said.get("new").asLong())
+          .containsEntry("rows_changed", said.get("changed").asLong())
+          .containsEntry("rows_rejected", said.get("rejected").asLong())
+          .containsEntry("bytes_billed", said.get("bytes_billed").asLong())
+          .containsEntry(
+              "rows_read",
+              Stream.of("new", "known", "changed", "rejected", "repeated")
+                  .mapToLong(state -> said.get(state).asLong())
+                  .sum());
+      assertThat(said.get("groups").findValuesAsText("amount"))
+          .isEqualTo(
+              jdbc.queryForList(
+"""
+SELECT sum(amount)
+FROM pubsub_outbox, jsonb_to_record(CAST(twinbox_text(payload) AS jsonb)) AS p (currency text, amount numeric)
+WHERE created_at > (SELECT max(started_at) FROM produce_run)
+GROUP BY currency
+ORDER BY currency
+""",
+                  String.class));
+    }
+  }
+
+  @Test
+  void sumsAreExactAndTextStaysText(@TempDir Path folder) {
+    json(
+        event(
+            "007",
+            "{\"to\": {\"name\": \"=1+1\"}, \"net\": 12345678901234567890.10}",
+            "{\"type\": \"a\"}",
+            AT),
+        event("b", "{\"to\": {\"name\": \"=1+1\"}, \"net\": \"-0.03\"}", "{\"type\": \"a\"}", AT),
+        event("c", "{\"net\": \"=2\"}", null, AT),
+        event("d", "not JSON", null, AT));
+    Path csv = folder.resolve("new.csv");
+
+    assertThat(twinbox("preview --by=to.name,attributes.type --sum=net --csv=" + csv))
+        .as("%s", err)
+        .isZero();
+
+    assertThat(out.toString())
+        .contains(
+            "4  new", "12,345,678,901,234,567,890.07", "net is missing or not a number in 2 of");
+    assertThat(csv)
+        .content(UTF_8)
+        .hasLineCount(5)
+        .contains("\"'007\",\"'=1+1\",\"a\",", ",-0.03,", "\"c\",,,\"'=2\"", "\"not JSON\"");
+    assertThat(queued()).isEmpty();
+    assertThat(count("produce_watermark")).isZero();
+  }
+
+  @Test
+  void aRangeIsReadInStepsAndItsCostCountsOnlyAgainstOtherPreviews() throws IOException {
+    rows(180);
+    row("key-0", "0", "2026-03-01T10:01:00Z");
+    set("twinbox.produce.max-bytes-billed-per-day", 2 * BILLED);
+
+    JsonNode said = preview("--from=" + AT + " --until=2026-03-01T10:01:30Z --step=1m");
+
+    assertThat(said.get("new").asInt()).isEqualTo(90);
+    assertThat(said.get("repeated").asInt()).isOne();
+    assertThat(said.get("bytes_billed").asLong()).isEqualTo(2 * BILLED);
+    assertThat(twinbox("preview")).isOne();
+    assertThat(err.toString()).contains("max-bytes-billed-per-day");
+    run();
+    assertThat(queued()).hasSize(180);
+  }
+
+  @Test
+  void aRunAboveItsLimitQueuesNothingUntilThePrintedRepairAllowsOneRun() {
+    set("twinbox.produce.max-events", 100);
+    rows(3);
+    query(
+        QUERY
+            .formatted(table + ", UNNEST(GENERATE_ARRAY(1, 1000)) AS n")
+            .replace("event_key,", "CONCAT(event_key, '/', CAST(n AS STRING)) AS event_key,"));
+
+    assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("3,000 new events");
+    assertThat(queued()).isEmpty();
+    assertThat(watermark()).startsWith("1970");
+    assertThat(lastRun()).containsEntry("bytes_billed", BILLED);
+
+    String[] advice = lastRun().get("error").toString().split("`(twinbox --topic=orders )?", -1);
+    assertThat(twinbox(advice[1])).isOne();
+    assertThat(out.toString()).contains("3,000  new");
+    assertThat(twinbox(advice[3] + " --yes")).as("%s", err).isZero();
+    assertThat(count("twinbox_audit WHERE action = 'produce_allow' AND ids[1] LIKE '3100 events%'"))
+        .isOne();
+    assertThat(twinbox(advice[1])).isZero();
+    run();
+    assertThat(queued()).hasSize(3_000);
+
+    row("next", "x", AT);
+    assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("1,000 new events");
+  }
+
+  @Test
+  void onlyNewEventsCountTowardsTheLimit() {
+    rows(5);
+    run();
+    set("twinbox.produce.max-events", 1);
+    row("new", "x", AT);
+    row("new", "x", AT);
+    row("key-1", "changed", AT);
+    row(" ", "rejected", AT);
+
+    run();
+
+    assertThat(queued()).hasSize(6);
+  }
+
+  @Test
+  void aBackfillHasNoLimitAndLeavesWhatWasAllowedToTheNextRun() {
+    set("twinbox.produce.max-events", 1);
+    set("twinbox.produce.until", "2026-04-01T00:00:00Z");
+    twinbox("produce-allow --events=2 --reason=test --yes");
+    rows(5);
+
+    run();
+
+    assertThat(queued()).hasSize(5);
+    assertThat(count("produce_allowance")).isOne();
+  }
+}
