@@ -78,7 +78,7 @@ final class Twinboxes implements AutoCloseable {
     }
     SpringApplication application = new SpringApplication(TwinboxApplication.class);
     application.setRegisterShutdownHook(false);
-    application.setDefaultProperties(Map.of("provider.key", "local"));
+    application.setDefaultProperties(Map.of("provider.key", "local", "provider.password", "local"));
     String[] options =
         settings.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
     try {

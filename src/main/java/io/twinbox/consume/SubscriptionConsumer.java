@@ -10,6 +10,8 @@ import com.google.cloud.pubsub.v1.SubscriberShutdownSettings;
 import com.google.common.base.Ticker;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.errors.Causes;
+import io.twinbox.handler.call.CallProperties;
+import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.pubsub.ClosingStreams;
 import io.twinbox.pubsub.PubSubClients;
 import io.twinbox.pubsub.PubSubErrors;
@@ -54,6 +56,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
   private final ConsumeProperties properties;
   private final Workers workers;
   private final MessageKey keys;
+  private final long maxMessages;
   private final AtomicBoolean hasWarnedOfOrder = new AtomicBoolean();
   private AckScheduler acks;
   private AtomicBoolean open;
@@ -76,6 +79,11 @@ public class SubscriptionConsumer extends DefaultConsumer {
     Registry beans = endpoint.getCamelContext().getRegistry();
     this.workers = beans.mandatoryFindSingleByType(Workers.class);
     this.keys = beans.mandatoryFindSingleByType(MessageKey.class);
+    // A pod that held the whole backlog would leave the other pods' shares of the rate unused.
+    Double rate = beans.mandatoryFindSingleByType(CallProperties.class).requestsPerSecond();
+    boolean isLimited =
+        rate != null && beans.mandatoryFindSingleByType(IdempotentCaller.class).hasRoute();
+    this.maxMessages = isLimited ? (long) Math.min(10 + 4 * rate, MAX_MESSAGES) : MAX_MESSAGES;
   }
 
   @Override
@@ -108,7 +116,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
             .setSystemExecutorProvider(FixedExecutorProvider.create(acks))
             .setFlowControlSettings(
                 FlowControlSettings.newBuilder()
-                    .setMaxOutstandingElementCount(MAX_MESSAGES)
+                    .setMaxOutstandingElementCount(maxMessages)
                     .setMaxOutstandingRequestBytes(MessageMemory.FOR_PAYLOADS)
                     .build())
             .setSubscriberShutdownSettings(

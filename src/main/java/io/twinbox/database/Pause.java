@@ -134,6 +134,11 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return pause == null && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
   }
 
+  /** Its row in twinbox_process. */
+  public UUID process() {
+    return id;
+  }
+
   public Hold hold() {
     return hold;
   }

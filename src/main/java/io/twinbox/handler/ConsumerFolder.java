@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
@@ -31,6 +32,10 @@ import org.springframework.core.env.Environment;
  * <p>It is also the Spring event that announces routes which are about to start.
  */
 public final class ConsumerFolder {
+
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "(?:RAW[({]|(?:Secret|Password|ClientId|Username)[=:][\\s\"']*)\\{\\{([\\w.-]+)}}");
 
   private final CamelContext camel;
   private final Path dir;
@@ -130,6 +135,15 @@ public final class ConsumerFolder {
     if (Edition.isCurrent(environment)) {
       throwIfAny(sharedProvider(environment).stream().toList());
     }
+  }
+
+  /** For check and test, which need none of the passwords in a call's URIs. */
+  public void standInForSecrets() {
+    callRoutes().stream()
+        .flatMap(file -> SECRET.matcher(file.text()).results())
+        .map(use -> use.group(1))
+        .filter(name -> camel.getPropertiesComponent().resolveProperty(name).isEmpty())
+        .forEach(name -> camel.getPropertiesComponent().addOverrideProperty(name, name));
   }
 
   /** Reports a call that would go to an address which other consumers may get too. */

@@ -7,6 +7,7 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.handler.parameters.JdbcValues;
 import io.twinbox.handler.parameters.SqlParameterBinder;
+import io.twinbox.handler.template.Texts;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +53,10 @@ record EndpointCheck(
 
   private static final Pattern ONE_QUERY =
       Pattern.compile("(?i)[\\s(]*(SELECT|WITH|VALUES|TABLE)\\b[^;]*");
+
+  /** Headers that have to be the same when a request is repeated. */
+  private static final Pattern PART_OF_REQUEST =
+      Pattern.compile("(?i)^(Camel|Host$|Content-(Type|Length|Encoding)$)|" + Texts.KEY_NAME);
 
   /** Steps that may come between a `jdbc` step and the `setBody` with its statement. */
   private static final Set<String> KEEP_BODY =
@@ -135,13 +140,20 @@ record EndpointCheck(
         || sql.isBatch()
         || sql.isNoop()
         || sql.isUseMessageBodyForSql()
-        || sql.getOutputHeader() != null
         || sql.getOutputClass() != null) {
       findings.add(
           Finding.at(
               step,
-              "in a call, `sql` must be a `to` step, and its only option is `outputType`",
+              "in a call, `sql` must be a `to` step, and its only options are `outputType` and `outputHeader`",
               "To keep the body, write `variableReceive: NAME` beside `uri`."));
+    } else if (sql.getOutputHeader() != null
+        && (to.getVariableReceive() != null
+            || PART_OF_REQUEST.matcher(sql.getOutputHeader()).find())) {
+      findings.add(
+          Finding.at(
+              step,
+              "`outputHeader` is read anew for each attempt, so it is only for credentials, which the route cannot see",
+              "For anything else, such as a key or an address, write `variableReceive: NAME` instead."));
     } else if (!ONE_QUERY.matcher(new SqlText(sql.getQuery()).code()).matches()) {
       findings.add(
           Finding.at(

@@ -22,6 +22,7 @@ public final class StatementFit {
 
   private static final String EXPLAIN = "EXPLAIN (VERBOSE, FORMAT JSON) ";
   private static final String SEQUENCES = SqlResources.read("sql/consume/denied-sequences.sql");
+  private static final String PROCEDURES = SqlResources.read("sql/consume/denied-procedures.sql");
 
   /**
    * A missing right, no unique index for ON CONFLICT, a value for a generated column. Any other
@@ -32,7 +33,9 @@ public final class StatementFit {
   /** What the other statements see then depends on this one, which does not run here. */
   private static final Pattern CHANGES_SESSION =
       Pattern.compile(
-          "(?i)(\\bTEMP(ORARY)?\\s+(TABLE|VIEW)|(^|;)\\s*SET\\s+(\\w+\\s+)?ROLE|\\bsearch_path)\\b");
+          "(?i)(\\bTEMP(ORARY)?\\s+(TABLE|VIEW)|(^|;)\\s*SET\\s+(\\w+\\s+)?(ROLE|SESSION\\s+AUTHORIZATION)|\\bsearch_path|\\bset_config\\s*\\(\\s*'(role|session_authorization)(?='))\\b");
+
+  private static final Pattern CALL = Pattern.compile("(?i)(?:^|;)\\s*CALL\\b([^(;]+)\\(");
 
   private StatementFit() {}
 
@@ -46,6 +49,7 @@ public final class StatementFit {
     for (Statement statement : statements) {
       List<Finding> parsed = statement.parse(session);
       findings.addAll(parsed.isEmpty() ? plan(statement, session) : parsed);
+      findings.addAll(deniedProcedures(statement, session));
     }
     return findings.stream().map(Finding::toString).distinct().collect(Collectors.joining("\n"));
   }
@@ -62,12 +66,23 @@ public final class StatementFit {
       if (e.getServerErrorMessage() == null || SqlState.isTransient(e)) {
         throw e;
       }
-      return MISFITS.contains(e.getSQLState())
+      // An error within a function, such as a policy's, may depend on what the handler sets first.
+      return MISFITS.contains(e.getSQLState()) && e.getServerErrorMessage().getWhere() == null
           ? List.of(misfit(statement, e.getServerErrorMessage().getMessage()))
           : List.of();
     }
     return new JdbcTemplate(new SingleConnectionDataSource(session, true))
         .query(SEQUENCES, (row, number) -> misfit(statement, row.getString(1)), plans.toString());
+  }
+
+  private static List<Finding> deniedProcedures(Statement statement, Connection session) {
+    String[] names =
+        CALL.matcher(statement.text().code())
+            .results()
+            .map(call -> statement.text().uncommented().substring(call.start(1), call.end(1)))
+            .toArray(String[]::new);
+    return new JdbcTemplate(new SingleConnectionDataSource(session, true))
+        .query(PROCEDURES, (row, number) -> misfit(statement, row.getString(1)), (Object) names);
   }
 
   /** A file may have several statements, and one without EXPLAIN would run. */

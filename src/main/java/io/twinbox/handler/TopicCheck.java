@@ -94,6 +94,7 @@ public final class TopicCheck {
       camel.setAutoStartup(false);
       ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
       used.accept(folder.files());
+      folder.standInForSecrets();
       folder.guard(database == null ? NO_DATABASE : database, connection).forEach(warnings);
       guarded.accept(folder);
       folder.startWithCamel();

@@ -34,7 +34,8 @@ class StatementCheckTest extends TwinboxTest {
 
     assertThat(probe(pod, "readiness")).isEqualTo(503);
     assertThat(probe(pod, "liveness")).isEqualTo(200);
-    assertThat(log).contains("post.sql:1: relation \"effect\" does not exist");
+    assertThat(log)
+        .contains("post.sql:1: relation \"effect\" does not exist", "check-statements=false");
     assertThat(backlog()).isOne();
     assertThat(count("transactional_inbox_consumer")).as("does not count as running").isZero();
 

@@ -292,7 +292,8 @@ class HandlerGuardTest {
           .startsWith("call.camel.yaml:4: a call may be repeated, so it only reads");
     }
     // The header would be sent to the service.
-    assertThat(checkCall("to: sql:select 1?outputHeader=rows")).contains("`variableReceive: NAME`");
+    assertThat(checkCall("to: sql:select 1?outputHeader=PayPal-Request-Id"))
+        .contains("`variableReceive: NAME`");
     assertThat(checkCall("to: jdbc:dataSource")).contains("Read with a `sql` step");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.testing.TwinboxTest;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +53,29 @@ class StatementFitTest extends TwinboxTest {
     assertThat(misfits("INSERT INTO identified VALUES (1, :#id)")).contains("column \"n\"");
     assertThat(misfits("INSERT INTO identified (id) VALUES (:#id) ON CONFLICT (id) DO NOTHING"))
         .contains("no unique or exclusion constraint");
+  }
+
+  @Test
+  void aRoleOrATenantThatTheHandlerSetsIsNoMissingRight() throws SQLException {
+    jdbc.execute(
+"""
+CREATE FUNCTION tenant() RETURNS text STABLE LANGUAGE plpgsql AS $$ BEGIN RAISE insufficient_privilege; END $$;
+ALTER POLICY own ON identified USING (id = tenant())
+""");
+
+    assertThat(misfits("SELECT FROM identified")).isEmpty();
+    assertThat(misfits("SELECT set_config('role', :#role, true)", "DELETE FROM secret")).isEmpty();
+    assertThat(misfits("SELECT set_config('shop.tenant', :#id, true)", "DELETE FROM secret"))
+        .contains("denied");
+  }
+
+  @Test
+  void aProcedureThatTheUserMayNotRunIsNamed() throws SQLException {
+    jdbc.execute("REVOKE EXECUTE ON PROCEDURE pay FROM PUBLIC");
+
+    for (String call : List.of("CALL pay(:#id)", "-- Pays.\ncall PUBLIC.\"pay\" (:#id)")) {
+      assertThat(misfits(call)).contains("denied for procedure pay");
+    }
   }
 
   @Test

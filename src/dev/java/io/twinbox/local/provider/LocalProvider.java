@@ -133,6 +133,9 @@ public final class LocalProvider implements AutoCloseable {
   }
 
   private Answer answer(Request request) {
+    if (request.body().startsWith("grant_type=client_credentials")) {
+      return new Answer(200, "{\"access_token\": \"local\"}");
+    }
     String key = Objects.requireNonNullElseGet(request.key(), () -> "none " + requests.size());
     if (LocalMail.PATHS.contains(request.path())) {
       // The others know no idempotency keys.

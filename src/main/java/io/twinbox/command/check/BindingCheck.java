@@ -43,6 +43,8 @@ public final class BindingCheck {
           "a whole number",
           Long.class,
           "a whole number",
+          Double.class,
+          "a number",
           boolean.class,
           "true or false",
           Duration.class,

@@ -42,6 +42,7 @@ final class HandlerRunner implements AutoCloseable {
     camel = TopicCamel.create(settings, database.connection);
     ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
+    folder.standInForSecrets();
     folder.guard(database.connection, null);
     addApply();
     folder.startWithCamel();

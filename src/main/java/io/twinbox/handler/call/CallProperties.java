@@ -1,6 +1,7 @@
 package io.twinbox.handler.call;
 
 import jakarta.validation.constraints.AssertTrue;
+import jakarta.validation.constraints.DecimalMin;
 import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -9,7 +10,8 @@ import org.springframework.validation.annotation.Validated;
 /** Settings of calls. {@code application.properties} documents them. */
 @Validated
 @ConfigurationProperties("twinbox.consume")
-record CallProperties(@NotNull Duration repeatCall) {
+public record CallProperties(
+    @NotNull Duration repeatCall, @DecimalMin("0.01") Double requestsPerSecond) {
 
   boolean atMostOnce() {
     return repeatCall.isZero();

@@ -182,6 +182,7 @@ public class IdempotentCaller {
       Consumer<Message> request) {
     Timer.Sample start = Timer.start();
     Instant began = pace.began();
+    call.beforeFurtherRequest(pace::awaitFurtherRequest);
     try {
       outcome.response = route.run(request, call);
       outcome.notCarriedOut = !call.hasSent();
@@ -200,17 +201,17 @@ public class IdempotentCaller {
       if (atMostOnce && e.isEffective()) {
         start.stop(e.isOutage() ? outage : refused);
         throw new RetryException(
-            pace.failed(event, began, e), leftToOperator(e.getMessage(), outcome.partlyDone));
+            pace.failed(event, began, e, true), leftToOperator(e.getMessage(), outcome.partlyDone));
       }
       RuntimeException lookup = call.failedLookup();
       if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
         // It says nothing about the service or the message.
-        pace.passTurn(event.stored());
+        pace.passTurn(event.stored(), call.hasRequested());
         throw lookup;
       }
-      Retry retry = pace.failed(event, began, e);
+      Retry retry = pace.failed(event, began, e, call.hasRequested());
       start.stop(retry == Retry.COUNTED ? refused : outage);
-      if (e.isFinal()) {
+      if (e.isFinal() && e.isOutage()) {
         throw new RetryException(
             Retry.NEVER,
             "%s. It would repeat this error for the key %s (plus any suffix that call.camel.yaml adds), but may still complete the call. %s"
@@ -222,7 +223,9 @@ public class IdempotentCaller {
                         : "Ask the service what became of it, then run call-answer or call-never-made"));
       }
       throw new RetryException(
-          retry, Pace.retryAfter(e), e.getMessage() + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
+          e.isFinal() ? Retry.NEVER : retry,
+          Pace.retryAfter(e),
+          e.getMessage() + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.twinbox.handler.call;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.CallException;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -30,6 +32,7 @@ public final class Pace {
   private final InstantSource clock;
   private final RateLimit limit = new RateLimit();
   private final LossLimit losses = new LossLimit();
+  private final RequestSlots slots = new RequestSlots();
   private final boolean atMostOnce;
 
   /** The keys of messages that have failed since the last success. */
@@ -68,8 +71,11 @@ public final class Pace {
 
   /** Returns how long a message has to wait. */
   public synchronized long nanosUntilTurn() {
-    Instant now = clock.instant();
-    Instant turn = limit.nextTurn(now);
+    return nanosUntilTurn(clock.instant());
+  }
+
+  private long nanosUntilTurn(Instant now) {
+    Instant turn = Collections.max(List.of(limit.nextTurn(now), slots.next(now)));
     if (isUnavailable() && nextProbe.isAfter(turn)) {
       turn = nextProbe;
     }
@@ -86,10 +92,11 @@ public final class Pace {
 
   /** Returns whether a message may begin now. */
   public synchronized boolean takeTurn(boolean stored) {
-    if (nanosUntilTurn() > 0) {
+    Instant now = clock.instant();
+    if (nanosUntilTurn(now) > 0) {
       return false;
     }
-    Instant now = clock.instant();
+    slots.take(now);
     limit.takeTurn(now);
     losses.takeTurn(now);
     storedAreNext = !stored;
@@ -99,10 +106,32 @@ public final class Pace {
 
   /** A message that makes no request has not used its turn. */
   public synchronized void passTurn(boolean stored) {
+    passTurn(stored, false);
+  }
+
+  /** For a failure that says nothing about the service. A request before it has used its slot. */
+  synchronized void passTurn(boolean stored, boolean hasRequested) {
+    if (!hasRequested) {
+      slots.giveBack(clock.instant());
+    }
     storedAreNext = stored;
     limit.passTurn(clock.instant());
     losses.refund();
     nextProbe = Instant.MIN;
+  }
+
+  synchronized void share(double perSecond, int pods, int position) {
+    slots.share(perSecond, pods, position);
+  }
+
+  /** A call that has begun goes ahead of the messages that wait for a turn. */
+  void awaitFurtherRequest() {
+    Duration wait;
+    synchronized (this) {
+      Instant now = clock.instant();
+      wait = Duration.between(now, slots.take(now));
+    }
+    Uninterruptibles.sleepUninterruptibly(wait);
   }
 
   /** Records that a call begins, and returns the time. */
@@ -124,14 +153,15 @@ public final class Pace {
   }
 
   /** Records a failed call, and returns when its message is tried again. */
-  synchronized Retry failed(Event event, Instant began, CallException failure) {
+  synchronized Retry failed(
+      Event event, Instant began, CallException failure, boolean hasRequested) {
     if (atMostOnce && failure.isEffective()) {
       limit.pauseUntil(clock.instant().plus(retryAfter(failure)));
       return Retry.NEVER;
     }
     // A revoked API key gets 403, and so may a single forbidden payment.
     if (!failure.isOutage() && failure.status() != FORBIDDEN) {
-      recordRejection(event, failure);
+      recordRejection(event, failure, hasRequested);
       return Retry.COUNTED;
     }
     boolean noSuccessSinceLastFailure =
@@ -141,9 +171,9 @@ public final class Pace {
   }
 
   /** The message is to blame: the service has rejected it, or it has made no request. */
-  private void recordRejection(Event event, CallException failure) {
+  private void recordRejection(Event event, CallException failure, boolean hasRequested) {
     if (failure.status() == 0) {
-      passTurn(event.stored());
+      passTurn(event.stored(), hasRequested);
     } else {
       responded();
       losses.refund();

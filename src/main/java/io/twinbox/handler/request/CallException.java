@@ -41,7 +41,7 @@ public final class CallException extends RuntimeException {
     return status;
   }
 
-  /** Whether the service has failed, and says that repeating the request will not help. */
+  /** Whether the service or the route says that repeating the request will not help. */
   public boolean isFinal() {
     return isFinal;
   }

@@ -28,7 +28,7 @@ final class HttpFailure {
   private static final int CONFLICT = 409;
 
   /** Wrong credentials, timeout, too early, too many requests. */
-  private static final Set<Integer> TRY_LATER = Set.of(401, 407, 408, 425, 429);
+  static final Set<Integer> TRY_LATER = Set.of(401, 407, 408, 425, 429);
 
   /** How services say that an earlier request with the key is still running. */
   private static final Pattern IN_PROGRESS =

@@ -4,8 +4,6 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.WatchedStep.Watcher;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
 import org.apache.camel.component.http.HttpComponent;
@@ -15,18 +13,10 @@ import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.InterceptStrategy;
-import org.apache.camel.spi.annotations.Component;
 import org.apache.camel.support.EndpointHelper;
-import org.apache.hc.client5.http.impl.ChainElement;
-import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
 /** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
 public final class HttpSteps {
-
-  private static final Pattern ACCEPTS_409 =
-      Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
-  private static final Pattern OWN_CLIENT =
-      Pattern.compile("(?i)[?&](http-?Client|client-?Builder)=");
 
   private HttpSteps() {}
 
@@ -92,12 +82,11 @@ public final class HttpSteps {
 
   private static Watcher request(CamelContext camel, String endpoint) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
-    boolean expectsConflict = ACCEPTS_409.matcher(uri).find();
-    boolean ownClient = OWN_CLIENT.matcher(uri).find();
-    return uri.startsWith("http")
-        ? exchange ->
-            RequestSequence.of(exchange).request(exchange, expectsConflict, ownClient)::end
-        : null;
+    if (!uri.startsWith("http")) {
+      return null;
+    }
+    RequestOptions options = RequestOptions.of(uri);
+    return exchange -> RequestSequence.of(exchange).request(exchange, options)::end;
   }
 
   /** What an aggregation strategy makes of the response is the route's own body. */
@@ -118,21 +107,5 @@ public final class HttpSteps {
   private static Watcher headers(List<SetHeaderDefinition> headers) {
     List<String> names = headers.stream().map(SetHeaderDefinition::getName).toList();
     return exchange -> () -> WithheldValues.of(exchange).keepHeaders(exchange, names);
-  }
-
-  /** A configurer would not reach the client that fetches OAuth2 tokens. */
-  @Component("http,https")
-  private static final class WatchedClient extends HttpComponent {
-
-    @Override
-    protected HttpClientBuilder createHttpClientBuilder(
-        String uri, Map<String, Object> parameters, Map<String, Object> options) {
-      return super.createHttpClientBuilder(uri, parameters, options)
-          .addExecInterceptorFirst(ObservedRequest.NAME, ObservedRequest::execute)
-          .addExecInterceptorBefore(
-              ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
-          .addExecInterceptorAfter(
-              ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
-    }
   }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.SqlParameterBinder;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -66,9 +67,11 @@ public final class LookupStep implements Processor {
   private final ToDefinition step;
   private final String sql;
   private final boolean selectsOne;
+  private final String header;
 
   public LookupStep(ToDefinition step, SqlEndpoint endpoint) {
     this.step = step;
+    this.header = endpoint.getOutputHeader();
     this.sql =
         "SELECT row_to_json(lookup.*) FROM (\n%s\n) AS lookup".formatted(endpoint.getQuery());
     this.selectsOne = endpoint.getOutputType() == SqlOutputType.SelectOne;
@@ -76,6 +79,14 @@ public final class LookupStep implements Processor {
 
   @Override
   public void process(Exchange exchange) throws Exception {
+    if (header != null) {
+      // Its parameters are from the message as it is now.
+      Exchange message = exchange.copy();
+      exchange
+          .getMessage()
+          .setHeader(header, new Credential(header, request -> credential(message, request)));
+      return;
+    }
     String jdbc = binder.prepareQuery(sql, true, exchange);
     List<Object> values = binder.values(sql, jdbc, exchange, exchange.getMessage().getBody());
     String hash = Hashing.sha256().hashBytes(JSON.writeValueAsBytes(values)).toString();
@@ -96,6 +107,27 @@ public final class LookupStep implements Processor {
       exchange.getMessage().setBody(result);
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
+    }
+  }
+
+  private String credential(Exchange message, Map<String, Object> request) {
+    message.setVariable("request", request);
+    try {
+      String jdbc = binder.prepareQuery(sql, true, message);
+      List<Object> values = binder.values(sql, jdbc, message, message.getMessage().getBody());
+      List<Map<String, Object>> rows =
+          JSON.readValue(
+              RequestSequence.of(message).readAfresh(database -> query(database, jdbc, values)),
+              ROWS);
+      if (rows.size() != 1 || rows.get(0).size() != 1 || rows.get(0).containsValue(null)) {
+        throw new IllegalStateException(
+            "The statement for the header %s must return one row with one value that is not NULL. Rows found: %d"
+                .formatted(header, rows.size()));
+      }
+      // PostgreSQL breaks long Base64 into lines.
+      return singleResult(rows).toString().replaceAll("[\\r\\n]", "");
+    } catch (SQLException | IOException e) {
+      throw new IllegalStateException(e);
     }
   }
 

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.camel.http.base.HttpOperationFailedException;
 import org.apache.hc.client5.http.classic.ExecChain;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
@@ -22,6 +24,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.io.support.ClassicResponseBuilder;
 import org.apache.hc.core5.util.Timeout;
 
 /**
@@ -29,6 +32,8 @@ import org.apache.hc.core5.util.Timeout;
  * may accept any status, or put the response elsewhere.
  */
 public final class ObservedRequest {
+
+  private record Answer(ClassicHttpResponse head, Supplier<String> body) {}
 
   public static final String NAME = "transfer";
 
@@ -40,6 +45,7 @@ public final class ObservedRequest {
   private boolean hasBody;
   private boolean connecting;
   private boolean awaitsToken;
+  private String tokenResponse;
   private HttpOperationFailedException errorResponse;
 
   ObservedRequest(Consumer<ClassicHttpRequest> beforeSending) {
@@ -74,19 +80,48 @@ public final class ObservedRequest {
     };
   }
 
-  /** An interceptor of the HTTP client. */
-  static ClassicHttpResponse execute(
-      ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+  /**
+   * An interceptor of the HTTP client.
+   *
+   * @param token null unless the step caches OAuth2 tokens
+   */
+  ClassicHttpResponse execute(
+      ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain, SharedToken token)
       throws IOException, HttpException {
-    ObservedRequest observed = CURRENT.get();
     // Camel fetches an OAuth2 token from within the request, just before it is sent.
-    boolean forToken = observed.method != null;
-    observed.awaitsToken = forToken;
-    if (!forToken) {
-      observed.method = request.getMethod();
-      observed.hasBody = request.getEntity() != null;
-      observed.beforeSending.accept(request);
+    if (method != null) {
+      awaitsToken = true;
+      SharedToken.Fetch fetch = () -> tokenIn(send(request, scope, chain));
+      tokenResponse = token == null ? fetch.run() : token.get(fetch);
+      awaitsToken = false;
+      return ClassicResponseBuilder.create(200)
+          .setEntity(tokenResponse, ContentType.APPLICATION_JSON)
+          .build();
     }
+    method = request.getMethod();
+    hasBody = request.getEntity() != null;
+    beforeSending.accept(request);
+    Answer answer = send(request, scope, chain);
+    if (answer.head.getCode() >= 400) {
+      errorResponse = asFailure(answer.head, answer.body.get());
+    }
+    if (token != null && tokenResponse != null) {
+      token.answered(tokenResponse, answer.head.getCode());
+    }
+    return answer.head;
+  }
+
+  private static String tokenIn(Answer answer) throws IOException {
+    if (answer.head.getCode() != 200) {
+      throw new IOException(
+          HttpFailure.describe(asFailure(answer.head, answer.body.get()))
+              .replace("The service", "The token endpoint"));
+    }
+    return answer.body.get();
+  }
+
+  private Answer send(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+      throws IOException, HttpException {
     // The client's own timeout begins again with each byte.
     Timeout timeout = scope.clientContext.getRequestConfigOrDefault().getResponseTimeout();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -98,12 +133,12 @@ public final class ObservedRequest {
     try {
       ClassicHttpResponse response = chain.proceed(request, scope);
       byte[] body = buffer(response);
-      if (forToken) {
-        observed.awaitsToken = response.getCode() != 200;
-      } else if (response.getCode() >= 400) {
-        observed.errorResponse = asFailure(response, body);
+      if (connecting) {
+        throw new ConnectException(
+            "The proxy answered %d instead of connecting to the service"
+                .formatted(response.getCode()));
       }
-      return response;
+      return new Answer(response, () -> new String(body, UTF_8));
     } catch (IOException | IllegalStateException e) {
       if (done.isCompletedExceptionally()) {
         throw new SocketTimeoutException(
@@ -130,12 +165,11 @@ public final class ObservedRequest {
     return body;
   }
 
-  private static HttpOperationFailedException asFailure(ClassicHttpResponse response, byte[] body) {
+  private static HttpOperationFailedException asFailure(ClassicHttpResponse response, String body) {
     Map<String, String> headers = new HashMap<>();
     for (Header header : response.getHeaders()) {
       headers.put(header.getName(), header.getValue());
     }
-    return new HttpOperationFailedException(
-        "", response.getCode(), "", null, headers, new String(body, UTF_8));
+    return new HttpOperationFailedException("", response.getCode(), "", null, headers, body);
   }
 }

@@ -6,6 +6,8 @@ import io.twinbox.errors.Causes;
 import io.twinbox.handler.request.WithheldValues.Sent;
 import io.twinbox.handler.request.WithheldValues.Withheld;
 import io.twinbox.handler.template.Texts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +35,8 @@ public final class RequestSequence {
           + " `split` as ${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}";
 
   private static final String OWN_CLIENT =
-      "With repeat-call=0s, a request cannot have its own httpClient or clientBuilder, because that"
-          + " client might repeat it";
+      "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
+          + " client might repeat it, and would not get the header";
 
   private final String key;
   private final boolean maybeBusy;
@@ -58,6 +60,11 @@ public final class RequestSequence {
 
   private boolean outage;
   private RuntimeException failedLookup;
+
+  /** The last response whose status its step calls final. */
+  private Exception finalRefusal;
+
+  private Runnable beforeFurtherRequest = () -> {};
 
   /**
    * @param maybeBusy whether the service may still be processing an earlier request with this key
@@ -99,6 +106,11 @@ public final class RequestSequence {
     }
   }
 
+  /** Reads rows that are not kept. */
+  String readAfresh(ConnectionCallback<String> query) {
+    return database.query(query);
+  }
+
   /** Without its rows, this attempt would make different requests from the next one. */
   private RuntimeException lookupFailed(RuntimeException failure) {
     fatal = failure;
@@ -111,14 +123,13 @@ public final class RequestSequence {
     return failedLookup;
   }
 
-  /**
-   * Makes the message a request, which the caller then sends.
-   *
-   * @param expectsConflict whether the step names 409 as a result
-   * @param ownClient whether the step replaces the HTTP client
-   */
-  Request request(Exchange exchange, boolean expectsConflict, boolean ownClient) throws Exception {
-    if (fatal == null && atMostOnce && ownClient) {
+  /** Makes the message a request, which the caller then sends. */
+  Request request(Exchange exchange, RequestOptions options) throws Exception {
+    if (fatal == null
+        && options.ownClient()
+        && (atMostOnce
+            || exchange.getMessage().getHeaders().values().stream()
+                .anyMatch(Credential.class::isInstance))) {
       fatal = new IllegalStateException(OWN_CLIENT);
     }
     if (fatal != null) {
@@ -129,14 +140,21 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
+    if (hasRequested) {
+      beforeFurtherRequest.run();
+    }
     hasRequested = true;
-    return new Request(exchange, expectsConflict);
+    return new Request(exchange, options);
   }
 
   /** Notes that a step has set the body. */
   void setBody(Exchange exchange) {
     hasSetBody = true;
     WithheldValues.of(exchange).keepBody(exchange);
+  }
+
+  public void beforeFurtherRequest(Runnable wait) {
+    beforeFurtherRequest = wait;
   }
 
   public String key() {
@@ -189,7 +207,7 @@ public final class RequestSequence {
           (step == null ? "" : step + ": ") + HttpFailure.describe(failure),
           HttpFailure.status(failure),
           HttpFailure.retryAfter(failure),
-          HttpFailure.isFinal(failure));
+          HttpFailure.isFinal(failure) || Causes.any(failure, cause -> cause.equals(finalRefusal)));
     }
   }
 
@@ -197,7 +215,7 @@ public final class RequestSequence {
   final class Request {
 
     private final Exchange exchange;
-    private final boolean expectsConflict;
+    private final RequestOptions options;
     private final Map<String, Object> removed;
     private final Map<String, Object> headers;
     private final Object body;
@@ -205,9 +223,9 @@ public final class RequestSequence {
     private final ObservedRequest observed = new ObservedRequest(this::beforeSending);
     private List<String> identity;
 
-    private Request(Exchange exchange, boolean expectsConflict) {
+    private Request(Exchange exchange, RequestOptions options) {
       this.exchange = exchange;
-      this.expectsConflict = expectsConflict;
+      this.options = options;
       Message message = exchange.getMessage();
       if (message.getHeader(Exchange.HTTP_RESPONSE_CODE) != null) {
         // An earlier response has set its own.
@@ -242,6 +260,7 @@ public final class RequestSequence {
           throw sameKey;
         }
       }
+      addCredentials(request);
       if (observed.isLookup()) {
         lookups.afterGet();
       } else {
@@ -255,6 +274,16 @@ public final class RequestSequence {
       // Does nothing unless traces are on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+    }
+
+    private void addCredentials(ClassicHttpRequest request) {
+      try {
+        Credential.fill(request, headers);
+      } catch (IOException e) {
+        throw lookupFailed(new UncheckedIOException(e));
+      } catch (RuntimeException e) {
+        throw lookupFailed(e);
+      }
     }
 
     private void keepRows() {
@@ -275,10 +304,12 @@ public final class RequestSequence {
     private void recordOutcome() {
       Exception thrown = exchange.getException();
       Exception failure = thrown == null ? observed.errorResponse() : thrown;
-      if (failure != null && HttpFailure.isOutage(failure, maybeBusy, expectsConflict)) {
+      if (failure != null && HttpFailure.isOutage(failure, maybeBusy, options.expectsConflict())) {
         outage = true;
         fatal = failure;
         exchange.setException(failure);
+      } else if (thrown != null && options.finalStatuses().contains(HttpFailure.status(thrown))) {
+        finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
       // Null also for an error response that the route takes as a result.

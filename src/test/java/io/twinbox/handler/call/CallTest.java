@@ -205,7 +205,8 @@ class CallTest extends TwinboxTest {
             .failed(
                 new Event("key " + i, null, false, null),
                 Instant.now(),
-                new CallException(true, false, "", 0, Duration.ZERO, false));
+                new CallException(true, false, "", 0, Duration.ZERO, false),
+                false);
       }
     }
 

@@ -47,7 +47,7 @@ class OpenCallsTest extends TwinboxTest {
   private void repeatCall(Duration setting) {
     table =
         new OpenCalls(
-            JdbcClient.create(as("consume")), new CallProperties(setting), "ledger", true);
+            JdbcClient.create(as("consume")), new CallProperties(setting, null), "ledger", true);
   }
 
   private DataSource as(String role) {

@@ -6,7 +6,9 @@ import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -32,14 +34,16 @@ class PaceTest {
             "",
             status,
             Duration.ofSeconds(retryAfter),
-            false));
+            false),
+        false);
   }
 
   private void outcomeIsUnknown(boolean outage) {
     pace.failed(
         new Event("key " + now, null, false, null),
         pace.began(),
-        new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false));
+        new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false),
+        false);
   }
 
   private void succeeds() {
@@ -185,6 +189,41 @@ class PaceTest {
     assertThat(IntStream.range(0, 60).mapToObj(i -> fails("limited " + i % 6, quiet, 429, 60)))
         .containsOnly(Retry.BACKOFF);
     assertThat(turns(10, this::succeeds)).isGreaterThan(100);
+  }
+
+  @Test
+  void podsTogetherNeverExceedTheLimitInAnySecond() {
+    List<Pace> pods = List.of(pace, new Pace(() -> now), new Pace(() -> now));
+    pods.forEach(pod -> pod.share(5, pods.size(), pods.indexOf(pod)));
+    List<Instant> requests = new ArrayList<>();
+    Random random = new Random(1);
+    for (Instant end = now.plusSeconds(100);
+        now.isBefore(end);
+        now = now.plusMillis(random.nextInt(8))) {
+      Pace pod = pods.get(random.nextInt(pods.size()));
+      if (pod.takeTurn(false)) {
+        requests.add(now);
+        // As when the route rejects a response with status 200.
+        pod.passTurn(false, true);
+      }
+    }
+
+    assertThat(requests).hasSizeGreaterThan(400);
+    for (int i = 5; i < requests.size(); i++) {
+      assertThat(requests.get(i)).isAfter(requests.get(i - 5).plusSeconds(1));
+    }
+  }
+
+  @Test
+  void messagesWithoutARequestAreNotLimited() {
+    pace.share(1, 1, 0);
+    now = now.plusNanos(pace.nanosUntilTurn());
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(pace.takeTurn(false)).isTrue();
+      assertThat(pace.takeTurn(false)).isFalse();
+      now = now.plusMillis(5);
+      pace.passTurn(false);
+    }
   }
 
   @Test

@@ -2,10 +2,12 @@ package io.twinbox.handler.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
+import io.twinbox.testing.Manual;
 import io.twinbox.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,8 +280,8 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void allCallsOfAProcessCanFetchAnOauth2TokenAtOnce() {
-    load(CHARGE + oauth2());
+  void withoutACacheAllCallsOfAProcessCanFetchAnOauth2TokenAtOnce() {
+    load(CHARGE + oauth2().replace("=true", "=false"));
     provider.answerWith(
         request ->
             request.path().equals("/token") ? new Answer(200, "{\"access_token\": \"t\"}") : null);
@@ -310,9 +313,58 @@ class CallRouteTest extends CallRouteFixture {
     assertThat(request().path()).isEqualTo("/token");
   }
 
+  @Test
+  void allCallsAndPathsShareOneOauth2TokenUntilItIsRevoked() {
+    AtomicInteger issued = new AtomicInteger();
+    AtomicInteger valid = new AtomicInteger(1);
+    provider.answerWith(
+        request ->
+            request.path().equals("/token")
+                ? new Answer(200, "{\"access_token\": \"%d\"}".formatted(issued.incrementAndGet()))
+                : request.headers().get("authorization").equals("Bearer " + valid)
+                    ? null
+                    : new Answer(401, "{}"));
+    load(
+        "- setHeader: {name: CamelHttpPath, simple: '/${header.Idempotency-Key}'}\n"
+            + CHARGE
+            + oauth2()
+            + "&oauth2Scope=all");
+    IntStream.range(0, 40)
+        .mapToObj(
+            i ->
+                CompletableFuture.supplyAsync(
+                    () -> run("K" + i, Map.of(), false), call -> new Thread(call).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertThat(issued).hasValue(1);
+
+    valid.set(2);
+
+    assertThat(failureOf(() -> run("next", Map.of(), false)))
+        .returns(true, CallException::isOutage);
+    Patience.eventually()
+        .ignoreException(CallException.class)
+        .until(() -> run("next", Map.of(), false) != null);
+    assertThat(issued).hasValue(2);
+  }
+
+  @Test
+  void onlyTheStatusesThatAStepNamesAreFinal() {
+    String step = CHARGE + recipe("?finalStatusCodes=404,422");
+    provider.answerWith(request -> new Answer(422, "{}"));
+    assertThat(failure(step)).returns(true, CallException::isFinal);
+    assertThat(request().path()).isEqualTo("/charges");
+
+    provider.answerWith(request -> new Answer(400, "{}"));
+    assertThat(failure(step)).returns(false, CallException::isFinal);
+    for (String status : List.of("401", "403", "429", "503", "200", "400-499")) {
+      assertThatThrownBy(() -> load(step + "," + status))
+          .hasMessageContaining("cannot be a final status");
+    }
+  }
+
   private static String oauth2() {
-    return recipe(
-        "?oauth2TokenEndpoint={{provider.url}}/token&oauth2ClientId=shop&oauth2ClientSecret=RAW({{provider.password}})&oauth2CacheTokens=true");
+    return Manual.block("connect-to-a-service", "OAuth2", "");
   }
 
   @Test

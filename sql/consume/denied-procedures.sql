@@ -1,0 +1,7 @@
+-- Returns an error for each of these procedures that this user may not run in any of its forms. EXPLAIN does not take CALL.
+SELECT 'permission denied for procedure ' || proname
+FROM unnest(CAST(? AS text[])) AS written, parse_ident(written, false) AS name, pg_proc AS p
+WHERE prokind = 'p' AND proname = name[cardinality(name)]
+  AND CASE cardinality(name) WHEN 1 THEN pg_function_is_visible(p.oid) ELSE pronamespace = to_regnamespace(quote_ident(name[cardinality(name) - 1])) END
+GROUP BY written, proname
+HAVING NOT bool_or(has_function_privilege(p.oid, 'EXECUTE'))

@@ -1,0 +1,53 @@
+package io.twinbox.handler.request;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What the URI of an HTTP step means for the outcome of a call.
+ *
+ * @param expectsConflict whether it names 409 as a result
+ * @param ownClient whether it replaces the HTTP client
+ */
+record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> finalStatuses) {
+
+  static final String FINAL = "finalStatusCodes";
+
+  private static final Pattern ACCEPTS_409 =
+      Pattern.compile("okStatusCodeRange=([^&]*(,|%2C))?409(-409)?(,|%2C|&|$)");
+  private static final Pattern OWN_CLIENT =
+      Pattern.compile("(?i)[?&](http-?Client|client-?Builder)=");
+
+  private static final Pattern FINAL_OPTION = Pattern.compile("[?&]" + FINAL + "=([^&]*)");
+
+  /** Throws if a status cannot be final. */
+  static RequestOptions of(String uri) {
+    List<Integer> statuses =
+        FINAL_OPTION
+            .matcher(uri)
+            .results()
+            .flatMap(
+                option ->
+                    Stream.of(
+                        URLDecoder.decode(option.group(1), StandardCharsets.UTF_8).split(",", -1)))
+            .map(status -> finalStatus(status.strip()))
+            .toList();
+    return new RequestOptions(
+        ACCEPTS_409.matcher(uri).find(), OWN_CLIENT.matcher(uri).find(), statuses);
+  }
+
+  /** A revoked API key gets 403 for every message. */
+  private static int finalStatus(String status) {
+    if (!status.matches("4\\d\\d")
+        || status.equals("403")
+        || HttpFailure.TRY_LATER.contains(Integer.valueOf(status))) {
+      throw new IllegalArgumentException(
+          "`%s` cannot be a final status. %s takes a list such as 404,422, without those that can mean an outage: 401, 403, 407, 408, 425, 429 and 5xx"
+              .formatted(status, FINAL));
+    }
+    return Integer.parseInt(status);
+  }
+}

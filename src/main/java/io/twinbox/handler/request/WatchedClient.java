@@ -1,0 +1,98 @@
+package io.twinbox.handler.request;
+
+import com.google.common.collect.Maps;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Endpoint;
+import org.apache.camel.component.http.HttpClientConfigurer;
+import org.apache.camel.component.http.HttpComponent;
+import org.apache.camel.spi.annotations.Component;
+import org.apache.camel.support.jsse.SSLContextParameters;
+import org.apache.hc.client5.http.impl.ChainElement;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Camel's HTTP component, with observed requests, a {@link SharedToken} and two further options.
+ */
+@Component("http,https")
+final class WatchedClient extends HttpComponent {
+
+  private static final String CACHES = "oauth2CacheTokens";
+
+  /** Steps with the same OAuth2 options have the same one. */
+  private final Map<Map<String, Object>, SharedToken> tokens = new ConcurrentHashMap<>();
+
+  @Override
+  protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
+      throws Exception {
+    // Camel would send an option that it does not know as part of the query.
+    if (parameters.remove(RequestOptions.FINAL) != null) {
+      var unused = RequestOptions.of(uri);
+    }
+    String bundle = getAndRemoveParameter(parameters, "sslBundle", String.class);
+    // check and test have no bundles, and connect to nothing.
+    SslBundles bundles = getCamelContext().getRegistry().findSingleByType(SslBundles.class);
+    if (bundle != null
+        && bundles != null
+        && (uri.startsWith("https") || bundles.getBundleNames().contains(bundle))) {
+      getCamelContext()
+          .getRegistry()
+          .bind("sslBundle-" + bundle, asParameters(bundles.getBundle(bundle).createSslContext()));
+      parameters.put("sslContextParameters", "#sslBundle-" + bundle);
+    }
+    return super.createEndpoint(uri, remaining, parameters);
+  }
+
+  private static SSLContextParameters asParameters(SSLContext context) {
+    return new SSLContextParameters() {
+      @Override
+      public SSLContext createSSLContext(CamelContext camel) {
+        return context;
+      }
+    };
+  }
+
+  /** Turns Camel's cache of tokens off, unless the step has a client that we cannot observe. */
+  @Override
+  protected HttpClientConfigurer createHttpClientConfigurer(
+      Map<String, Object> parameters, boolean secure) throws Exception {
+    Object caches = parameters.containsKey("clientBuilder") ? null : parameters.remove(CACHES);
+    HttpClientConfigurer configurer = super.createHttpClientConfigurer(parameters, secure);
+    if (caches != null) {
+      parameters.put(CACHES, caches);
+    }
+    return configurer;
+  }
+
+  /** A configurer would not reach the client that fetches OAuth2 tokens. */
+  @Override
+  protected HttpClientBuilder createHttpClientBuilder(
+      String uri, Map<String, Object> parameters, Map<String, Object> options) {
+    SharedToken token =
+        getParameter(parameters, CACHES, Boolean.class, false) ? token(parameters) : null;
+    return super.createHttpClientBuilder(uri, parameters, options)
+        .addExecInterceptorFirst(
+            ObservedRequest.NAME,
+            (request, scope, chain) ->
+                ObservedRequest.CURRENT.get().execute(request, scope, chain, token))
+        .addExecInterceptorBefore(
+            ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
+        .addExecInterceptorAfter(
+            ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
+  }
+
+  private SharedToken token(Map<String, Object> parameters) {
+    return tokens.computeIfAbsent(
+        Map.copyOf(Maps.filterKeys(parameters, name -> name.startsWith("oauth2"))),
+        options ->
+            new SharedToken(
+                InstantSource.system(),
+                getParameter(options, "oauth2CachedTokensDefaultExpirySeconds", Long.class, 3600L),
+                getParameter(
+                    options, "oauth2CachedTokensExpirationMarginSeconds", Long.class, 5L)));
+  }
+}

@@ -1,0 +1,17 @@
+package io.twinbox.testing;
+
+import io.twinbox.files.TopicFile;
+import java.nio.file.Path;
+
+/** Lets tests run the recipes of the docs. */
+public final class Manual {
+
+  private Manual() {}
+
+  /** Returns the first code block of this language after a heading. */
+  public static String block(String page, String heading, String language) {
+    String section =
+        TopicFile.read(Path.of("docs", page + ".md")).split("# " + heading + "\n", -1)[1];
+    return section.split("```" + language + "\n", 2)[1].split("```", 2)[0].strip();
+  }
+}
