@@ -1162,7 +1162,7 @@ FROM twinbox_pause AS p;
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
---   Defined in V47.
+--   Defined in V47, V48.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.

@@ -8,7 +8,7 @@ SELECT gen_random_uuid() AS id, least(:max_bytes, greatest(1, :max_bytes_per_day
        coalesce(given.since, produce_since(:produce_from, w.watermark, :lookback)) AS since,
        coalesce(given.until, '9000-01-01T00:00:00Z') AS until,
        CASE WHEN given.until IS NULL THEN coalesce(w.watermark, :produce_from) END AS watermark,
-       w.watermark IS NULL AS is_first,
+       (w.watermark > :produce_from) IS NOT TRUE AS is_first,
        coalesce((SELECT events FROM produce_allowance WHERE topic_name = :topic AND source = :source), 0) AS allowed
 FROM today
 CROSS JOIN (SELECT CAST(:since AS timestamptz), CAST(:until AS timestamptz)) AS given (since, until)

@@ -130,7 +130,8 @@ final class PreviewCommand implements Callable<Integer> {
     }
     if (!Folders.hasQuery(TopicSettings.folder(environment))) {
       throw new IllegalArgumentException(
-          "There is no query.sql here. Select a topic that has one with --topic=NAME, or run this in its folder.");
+          "The folder %s has no query.sql. preview needs a topic that reads from BigQuery: name one with --topic=NAME."
+              .formatted(Folders.absolute(TopicSettings.folder(environment))));
     }
     if (Stream.of("topic.name", "twinbox.source")
         .map(environment::getProperty)

@@ -206,7 +206,7 @@ final class PreviewReport {
       cells.add(isAmount ? value : Csv.text(value));
     }
     for (String column : COLUMNS) {
-      cells.add(Csv.text(row.getString(column)));
+      cells.add(Csv.textOrJson(row.getString(column)));
     }
     return cells;
   }

@@ -58,6 +58,9 @@ public record DatabaseFailure(String cause, String advice) {
         "53300",
         "Raise the limit in PostgreSQL, or lower SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE or the"
             + " number of pods."),
+    ARGUMENTS(
+        "42883 .*\\Woutbox_schedule\\(",
+        "Check the names and types of the arguments (docs/schedule.md), and that the database is migrated."),
     TABLES(
         "42(P01|883) .*\\W(pubsub_outbox|outbox_|transactional_inbox|inbox_|produce_|twinbox_)",
         "Twinbox's tables are missing here. The migration job creates them (TWINBOX_MIGRATIONS=only)."

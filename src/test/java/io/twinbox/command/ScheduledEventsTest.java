@@ -92,6 +92,8 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
     Map.of(
             "due_at => now()",
             "needs an event_key",
+            "event_key => 'a', due_at => to_timestamp(1.8e12)",
+            "100 years",
             "event_key => 'a'",
             "needs a time",
             "event_key => 'a', due_at => 'infinity'",

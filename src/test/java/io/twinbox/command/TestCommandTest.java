@@ -600,6 +600,25 @@ class TestCommandTest {
   }
 
   @Test
+  void aRehearsalNoticesAnotherDelayOfAnEventThatIsScheduledAlready() throws IOException {
+    databaseUrl = TwinboxTest.createDatabase();
+    String schedule =
+        "SELECT outbox_schedule('reminders', 'x', event_key => 'r', due_at => now() + interval '3 days')";
+    new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
+        .execute(schedule + ", outbox_put('orders', '{}')");
+    file("topic.properties", "topic.name=orders\ntwinbox.consumer=stock");
+    file("reserve.sql", schedule);
+    Path edited = Files.createDirectory(topic.resolve("edited"));
+    for (String name : List.of("topic.properties", "handle.camel.yaml", "reserve.sql")) {
+      Files.copy(topic.resolve(name), edited.resolve(name));
+    }
+    assertThat(run("rehearse", edited.toString())).isZero();
+
+    Files.writeString(edited.resolve("reserve.sql"), schedule.replace("3 days", "5 days"));
+    assertThat(run("rehearse", edited.toString())).isOne();
+  }
+
+  @Test
   void anEditedHandlerIsRehearsedOnRealEvents() throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(databaseUrl));

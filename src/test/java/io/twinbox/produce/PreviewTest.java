@@ -136,7 +136,12 @@ ORDER BY currency
     assertThat(csv)
         .content(UTF_8)
         .hasLineCount(5)
-        .contains("\"'007\",\"'=1+1\",\"a\",", ",-0.03,", "\"c\",,,\"'=2\"", "\"not JSON\"");
+        .contains(
+            "\"'007\",\"'=1+1\",\"a\",",
+            ",-0.03,",
+            ",\"{\"\"net",
+            "\"c\",,,\"'=2\"",
+            "\"not JSON\"");
     assertThat(queued()).isEmpty();
     assertThat(count("produce_watermark")).isZero();
   }

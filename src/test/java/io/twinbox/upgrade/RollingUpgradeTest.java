@@ -16,6 +16,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -151,6 +152,23 @@ class RollingUpgradeTest extends TwinboxTest {
   void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
       throws Exception {
     rollOutAndBack(version, 300);
+  }
+
+  @Test
+  @Tag("slow")
+  void aScheduledEventWaitsForANewDispatchAndAnOldConsumerTakesIt() throws Exception {
+    createTopicAndSubscription();
+    jdbc.execute(
+        "SELECT outbox_schedule('orders', 'scheduled', event_key => 'a', due_at => now())");
+    put("emitted");
+    Process released = released(jar("09c7eec"), Map.of());
+    eventually().until(() -> effects().contains("emitted"));
+    assertThat(count("pubsub_outbox_scheduled")).isOne();
+
+    start("dispatch");
+
+    eventually().until(() -> effects().equals(List.of("emitted", "scheduled")));
+    stop(released);
   }
 
   private void rollOutAndBack(String version, int chargesPerStep) throws Exception {

@@ -21,6 +21,13 @@ public final class Csv {
     line(names.stream().map(Csv::text).toList(), out);
   }
 
+  /** No spreadsheet changes a JSON object, and with an apostrophe it would no longer be one. */
+  public static String textOrJson(String value) {
+    return value != null && value.startsWith("{")
+        ? '"' + value.replace("\"", "\"\"") + '"'
+        : text(value);
+  }
+
   /** An apostrophe keeps a spreadsheet from running =1+1, or from turning 007 into 7. */
   public static String text(String value) {
     if (value == null) {

@@ -74,6 +74,7 @@ public final class Rehearsal {
         HandlerRunner edited =
             new HandlerRunner(editedFolder, TopicSettings.read(editedFolder, Map.of()), database)) {
       database.execute(SqlResources.read("sql/test/functions.sql"));
+      database.execute("SET LOCAL twinbox.rehearsal = '/rehearsal'");
       List<Map<String, Object>> events =
           database.jdbc.queryForList(
               LAST_EVENTS, SqlOperations.settings(settings).addValue("last", last));
