@@ -12,8 +12,10 @@ import org.apache.camel.LineNumberAware;
  * @param remedy what to write instead, as a sentence
  * @param isNote whether earlier versions said nothing, so that it fails {@code --strict} only in a
  *     folder of the current edition
+ * @param staysNote whether it is newer than that edition, and so never fails
  */
-public record Finding(String file, int line, String problem, String remedy, boolean isNote) {
+public record Finding(
+    String file, int line, String problem, String remedy, boolean isNote, boolean staysNote) {
 
   public Finding {
     file = UriPath.unescape(file).replaceFirst("^file:", "");
@@ -21,7 +23,7 @@ public record Finding(String file, int line, String problem, String remedy, bool
   }
 
   public Finding(String file, int line, String problem, String remedy) {
-    this(file, line, problem, remedy, false);
+    this(file, line, problem, remedy, false, false);
   }
 
   public Finding(String problem, String remedy) {
@@ -33,7 +35,11 @@ public record Finding(String file, int line, String problem, String remedy, bool
   }
 
   public Finding asNote() {
-    return new Finding(file, line, problem, remedy, true);
+    return new Finding(file, line, problem, remedy, true, false);
+  }
+
+  public Finding asNoteInEveryEdition() {
+    return new Finding(file, line, problem, remedy, true, true);
   }
 
   /** The line of an offset. One outside the text is in its first or last line. */

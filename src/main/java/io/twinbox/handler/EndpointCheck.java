@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Endpoint;
+import org.apache.camel.component.http.HttpEndpoint;
 import org.apache.camel.component.jdbc.JdbcEndpoint;
 import org.apache.camel.component.sql.SqlComponent;
 import org.apache.camel.component.sql.SqlEndpoint;
@@ -124,6 +125,8 @@ record EndpointCheck(
     if (endpoint instanceof JdbcEndpoint jdbc) {
       checkBody(step, '?', jdbc.isUseHeadersAsParameters());
       configure(jdbc);
+    } else if (endpoint instanceof HttpEndpoint http) {
+      warnings.addAll(HttpOptionCheck.notes(step, uri, http));
     } else if (endpoint instanceof SqlEndpoint sql) {
       check(step, sql);
       configure(sql);
@@ -160,6 +163,13 @@ record EndpointCheck(
               step,
               "a call may be repeated, so it only reads, with one SELECT in each step",
               "Write to the database in handle.camel.yaml."));
+    } else if (sql.getOutputHeader() == null && sql.getQuery().contains("variable.request[body]")) {
+      warnings.add(
+          Finding.at(
+                  step,
+                  "only a statement with `outputHeader` can read the request",
+                  "Add `?outputHeader=NAME`, with the header that it fills.")
+              .asNoteInEveryEdition());
     }
   }
 

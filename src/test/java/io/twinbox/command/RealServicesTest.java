@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -184,12 +185,14 @@ class RealServicesTest extends CommandTestBase {
 
   /** A stalled machine causes a few 429s, so PaceTest has the exact rule. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void threePodsShareARateLimit(int requestsPerCall) throws IOException {
+  @CsvSource({"1, 1", "2, 1", "1, 10"})
+  void threePodsShareARateLimit(int requestsPerCall, int messagesPerCall) throws IOException {
     int total = Integer.getInteger("requests", 60);
     route(
         "call",
-        SEND.formatted("/first?httpMethod=GET").repeat(requestsPerCall - 1) + SEND.formatted(""));
+        "- filter: {simple: \"${header.tenant} != 'a'\", steps: [stop: {}]}\n"
+            + SEND.formatted("/first?httpMethod=GET").repeat(requestsPerCall - 1)
+            + SEND.formatted(""));
     List<Long> accepted = new ArrayList<>();
     service.answerWith(
         request -> {
@@ -206,12 +209,13 @@ class RealServicesTest extends CommandTestBase {
       consume(Manual.block(PAGE, "A rate limit", "properties"), "twinbox.consume.max-attempts=1");
     }
 
-    IntStream.range(0, total / requestsPerCall).forEach(n -> event("e" + n, "a"));
+    int messages = total * messagesPerCall / requestsPerCall;
+    IntStream.range(0, messages).forEach(n -> event("e" + n, n % messagesPerCall == 0 ? "a" : "b"));
 
     eventually()
         .atMost(Duration.ofMinutes(5))
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> count("effect") == total / requestsPerCall);
+        .until(() -> count("effect") == messages);
     int refused = service.requests().size() - accepted.size();
     System.out.printf(
         "Rate limit: %d accepted, %d got 429, %.2f a second%n",

@@ -40,7 +40,7 @@ FROM generate_series(1, ?) AS n
           .atMost(Duration.ofMinutes(10))
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> count("pubsub_outbox_queue") == 0 && backlog() == 0);
-      System.out.printf("%d kills, %,d messages%n", kills, published().size());
+      System.out.printf("%d kills%n", kills);
       assertThat(kills).isGreaterThan(2);
     } finally {
       Stream.of(dispatchers).forEach(TwinboxProcess::close);

@@ -33,7 +33,9 @@ public final class Remarks {
 
   /** Reports a probable mistake, which earlier versions let pass. */
   public void warn(Object warning) {
-    if (warning instanceof Finding finding && finding.isNote() && !notesAreWarnings) {
+    if (warning instanceof Finding finding
+        && finding.isNote()
+        && (!notesAreWarnings || finding.staysNote())) {
       note(finding);
       return;
     }

@@ -1,5 +1,6 @@
 package io.twinbox.handler.request;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
@@ -45,6 +46,7 @@ record Credential(String header, Function<Map<String, Object>, String> lookup) {
         request.getPath());
   }
 
+  @JsonValue
   @Override
   public String toString() {
     return "(hidden)";

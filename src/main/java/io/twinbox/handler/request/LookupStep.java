@@ -121,8 +121,12 @@ public final class LookupStep implements Processor {
               ROWS);
       if (rows.size() != 1 || rows.get(0).size() != 1 || rows.get(0).containsValue(null)) {
         throw new IllegalStateException(
-            "The statement for the header %s must return one row with one value that is not NULL. Rows found: %d"
-                .formatted(header, rows.size()));
+            "The statement for the header %s must return one row with one value that is not NULL, but has returned %s"
+                .formatted(
+                    header,
+                    rows.size() != 1
+                        ? rows.size() + " rows"
+                        : rows.get(0).size() != 1 ? "several columns" : "NULL"));
       }
       // PostgreSQL breaks long Base64 into lines.
       return singleResult(rows).toString().replaceAll("[\\r\\n]", "");

@@ -1,6 +1,8 @@
 package io.twinbox.handler.request;
 
 import com.google.common.collect.Maps;
+import io.twinbox.config.SettingNames;
+import io.twinbox.errors.StartupException;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,13 +38,16 @@ final class WatchedClient extends HttpComponent {
     String bundle = getAndRemoveParameter(parameters, "sslBundle", String.class);
     // check and test have no bundles, and connect to nothing.
     SslBundles bundles = getCamelContext().getRegistry().findSingleByType(SslBundles.class);
-    if (bundle != null
-        && bundles != null
-        && (uri.startsWith("https") || bundles.getBundleNames().contains(bundle))) {
+    if (bundle != null && bundles != null && bundles.getBundleNames().contains(bundle)) {
       getCamelContext()
           .getRegistry()
           .bind("sslBundle-" + bundle, asParameters(bundles.getBundle(bundle).createSslContext()));
       parameters.put("sslContextParameters", "#sslBundle-" + bundle);
+    } else if (bundle != null && bundles != null && uri.startsWith("https")) {
+      throw new StartupException(
+          "The SSL bundle %s is not defined".formatted(bundle),
+          "Set the variables that begin with %s_ (docs/connect-to-a-service.md)."
+              .formatted(SettingNames.variable("spring.ssl.bundle.pem." + bundle)));
     }
     return super.createEndpoint(uri, remaining, parameters);
   }

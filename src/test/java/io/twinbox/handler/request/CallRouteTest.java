@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.twinbox.errors.Finding;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.testing.Manual;
@@ -361,6 +362,18 @@ class CallRouteTest extends CallRouteFixture {
       assertThatThrownBy(() -> load(step + "," + status))
           .hasMessageContaining("cannot be a final status");
     }
+  }
+
+  @Test
+  void anOptionThatIsMisspelledOrIncompleteGetsANoteWithoutItsValue() {
+    assertThat(load(CHARGE + oauth2() + "&author=a&finalStatusCodes=422&sslBundle=a")).isEmpty();
+
+    List<Finding> notes = load(CHARGE + "?proxyHost=127.0.0.1&proxyPassword=RAW({{provider.key}})");
+
+    assertThat(notes).hasSize(2).allMatch(Finding::staysNote);
+    assertThat(notes.toString())
+        .contains("`proxyPassword` is not an option", "only together")
+        .doesNotContain("sk_test");
   }
 
   private static String oauth2() {
