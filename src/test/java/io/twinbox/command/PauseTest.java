@@ -88,7 +88,7 @@ class PauseTest extends CommandTestBase {
   void waitingSaysThatOldProcessesIgnoreThePause() throws IOException {
     jdbc.execute("INSERT INTO transactional_inbox_consumer VALUES ('ledger', 's')");
     jdbc.update(
-        SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null);
+        SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null, 7);
 
     assertThat(pauseWithoutWaiting()).isEqualTo(4);
     assertThat(err.toString()).contains("still running: a process of 0.5.0 or earlier");
