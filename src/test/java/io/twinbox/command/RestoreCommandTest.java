@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -315,6 +316,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  @Tag("slow")
   void itLooksBackAsFarAsTheSubscriptionKeepsMessages() {
     createTopicAndSubscription();
     jdbc.update("UPDATE transactional_inbox_consumer SET subscription = ?", SUBSCRIPTION_PATH);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,6 +132,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  @Tag("slow")
   void serializableServicesDoNotFailEachOther() throws SQLException {
     String sql =
         "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT outbox_put('orders', 'x'), outbox_schedule('orders', 'x', event_key => '%s', due_at => now())";
@@ -144,6 +146,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"outbox-discard", "erase"})
+  @Tag("slow")
   void aRepairCancelsForGoodEvenWhileTheEventIsBeingMoved(String command) throws SQLException {
     schedule("later", "1 day", null);
     schedule("moving", "0", null);
@@ -164,6 +167,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  @Tag("slow")
   void operatorsSeeWhatIsScheduledAndWhatIsOverdue() throws IOException {
     schedule("late", "-1 day", null);
     jdbc.execute(

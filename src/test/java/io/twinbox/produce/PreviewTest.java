@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ ORDER BY currency
   }
 
   @Test
+  @Tag("slow")
   void sumsAreExactAndTextStaysText(@TempDir Path folder) {
     json(
         event(
@@ -147,6 +149,7 @@ ORDER BY currency
   }
 
   @Test
+  @Tag("slow")
   void aRangeIsReadInStepsAndItsCostCountsOnlyAgainstOtherPreviews() throws IOException {
     rows(180);
     row("key-0", "0", "2026-03-01T10:01:00Z");
@@ -192,6 +195,7 @@ ORDER BY currency
   }
 
   @Test
+  @Tag("slow")
   void onlyNewEventsCountTowardsTheLimit() {
     rows(5);
     run();
@@ -207,6 +211,7 @@ ORDER BY currency
   }
 
   @Test
+  @Tag("slow")
   void aBackfillHasNoLimitAndLeavesWhatWasAllowedToTheNextRun() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
