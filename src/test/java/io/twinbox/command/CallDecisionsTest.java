@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -147,6 +148,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  @Tag("slow")
   void eachWayChangesOnlyTheStatesThatAllowIt() {
     assertThat(jdbc.queryForList("SELECT state FROM inbox_call ORDER BY id", String.class))
         .isEqualTo(STATES.stream().map(state -> state[1]).toList())

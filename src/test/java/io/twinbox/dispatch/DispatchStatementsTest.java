@@ -75,6 +75,7 @@ class DispatchStatementsTest extends OutboxTestBase {
   }
 
   @Test
+  @Tag("slow")
   void aClaimDoesNotReadTheEventsBehindADeadOne() {
     insert(50_000, "a dead key");
     jdbc.execute(
@@ -91,6 +92,7 @@ class DispatchStatementsTest extends OutboxTestBase {
    * claim looks at 1,000 of them, and at the newest events.
    */
   @Test
+  @Tag("slow")
   void aClaimFindsAnEventAmongThousandsOfKeysThatCannotBePublished() {
     insertForKeys(10_000, 5_000);
     jdbc.execute(

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import org.apache.camel.CamelContext;
 import org.apache.camel.ServiceStatus;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ class DispatchTest extends OutboxTestBase {
           FAILED_PRECONDITION | Billing is disabled                             | Billing is disabled.}
           FAILED_PRECONDITION | Publish using the appropriate regional endpoint | endpoint. Set PUBSUB_ENDPOINT
           """)
+  @Tag("slow")
   void anOutageHoldsEventsAndCountsAgainstNone(
       Status.Code code, String answer, String reason, CapturedOutput output) {
     LocalPubSubFaults.Rule outage =
@@ -236,6 +238,7 @@ class DispatchTest extends OutboxTestBase {
 
   /** A call to Pub/Sub has room for 450 of them, and the first claim for 2,000. */
   @Test
+  @Tag("slow")
   void backlogOfLargeEventsIsPublishedWithoutPauses() {
     pubSub.createTopic(PROJECT, "large");
     pubSub.createSubscription(PROJECT, "large", "large");
@@ -253,6 +256,7 @@ class DispatchTest extends OutboxTestBase {
   /** Two of them fill a claim, so each of a route's two threads gets two. */
   @ParameterizedTest
   @ValueSource(strings = {"NULL", "'key ' || i"})
+  @Tag("slow")
   void largeEventsAreNotAllClaimedAtOnce(String key) {
     String insert =
         "INSERT INTO pubsub_outbox (topic_name, payload, ordering_key) SELECT 'orders', payload, %s"

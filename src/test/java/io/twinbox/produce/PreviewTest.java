@@ -69,6 +69,7 @@ class PreviewTest extends ProduceFixture {
   }
 
   @Test
+  @Tag("slow")
   void onRandomTablesItSaysWhatTheFollowingRunDoes() throws IOException {
     Random random = new Random(1);
     query(QUERY.formatted(table) + " ORDER BY updated_at, payload");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * An operator who does what Twinbox says never moves money wrongly, whatever else happens. {@code
  * -Dseeds=1-50} chooses the seeds. A failure prints its fewest steps, which make a named test.
  */
+@Tag("slow")
 class SimulationTest {
 
   private static Machines machines;
@@ -44,7 +45,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void eachKindOfStepAndRepairMeetsOthers() {
     Map<String, Integer> effects = runSeeds(1, 65);
 
@@ -57,7 +57,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void aForgottenStepOfARestoreRepeatsNothing() {
     for (int step = 1; step <= Restores.FORGETTABLE.size(); step++) {
       assertHolds(
@@ -66,7 +65,6 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void aSeedTellsTheSameStoryTwice() {
     List<Step> steps = Step.ofSeed(5);
 
@@ -74,57 +72,48 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void reconcilePrintsNoReplayOfAnEventThatHasComeBackUnderAnotherId() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW RECONCILE:20");
   }
 
   @Test
-  @Tag("slow")
   void aReplayOfAllDeadLettersLeavesOutSuchAnEvent() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW REPLAY_ALL");
   }
 
   @Test
-  @Tag("slow")
   void aReplayOfAllDeadLettersRepeatsNoCallWhoseNewKeyARestoreHasLost() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
   }
 
   @Test
-  @Tag("slow")
   void inboxRestoreFindsTheEventsOfAHandlerInTheConsumersOwnDatabase() {
     assertHolds("TWO_DATABASES CRASH_AFTER_REQUEST:285 EVENT FLOW BACK_UP FLOW RESTORE");
   }
 
   @Test
-  @Tag("slow")
   void reconcileFindsWhatAConsumerLacksThatWasResumedWithoutItsEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT FLOW RESTORE:82");
   }
 
   @Test
-  @Tag("slow")
   void aRefusedHistoryPrintsTheCommandThatRetiresARenamedSource() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   @Test
-  @Tag("slow")
   void anErasedEventDoesNotMoveTheStartOfALaterConsumer() {
     assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
     assertHolds("ROW FLOW ADD_LEDGER ERASE RECONCILE");
   }
 
   @Test
-  @Tag("slow")
   void anOldRowOfAQuietTableIsNoDifferenceWhileItsEventWaits() {
     assertHolds("MINUTES_PASS:2 PRODUCE LATE_ROW MINUTES_PASS:1 PRODUCE PUBLISH RECONCILE:16");
   }
 
   @Test
-  @Tag("slow")
   void aCorrectionFromTheCsvFileIsTheOnlyBooking() {
     Run run = run(Step.parse("LATE_ROW PRODUCE ERASE FLOW RECONCILE REPUBLISH FLOW"));
 
@@ -133,50 +122,42 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void anErasureDuringAHoldDoesNotHideThatAConsumerIsNew() {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
   @Test
-  @Tag("slow")
   void anErasedEventDoesNotKeepANewConsumerFromItsHistory() {
     assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
   }
 
   @Test
-  @Tag("slow")
   void aHistoryThatIsRepeatedAfterARestoreWaivesNoLaterEvent() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
   @Test
-  @Tag("slow")
   void withTwoDatabasesReconcilePrintsNoIdThatIsAlsoAnEventsKey() {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
   @Test
-  @Tag("slow")
   void aChargeWhoseResponseWasLostIsNotRepeatedOnceItsKeyIsForgotten() {
     assertHolds("FAIL_AFTER_ACTING EVENT PUBLISH DELIVER:1 DAYS_PASS");
   }
 
   @Test
-  @Tag("slow")
   void aConsumerFromAfterTheBackupGetsItsEventsAlthoughNoPodWasRunning() {
     assertHolds("BACK_UP EVENT_WITHOUT_KEY ADD_LEDGER TWO_DATABASES FLOW RESTORE:718");
     assertHolds("BACK_UP TWO_DATABASES ADD_BILLING REFUSED_ORDER RESTORE:202");
   }
 
   @Test
-  @Tag("slow")
   void aReplayByAnOldErrorRepeatsNoCallThatWasMadeUnderANewKey() {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 
   @Test
-  @Tag("slow")
   void aRestoreRepeatsNoCallOfAScheduledEvent() {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW DAYS_PASS RESTORE");

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -98,6 +99,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
+  @Tag("slow")
   void theTablesCanBeInASchemaOfAnyName() {
     jdbc.execute("CREATE DATABASE department TEMPLATE template0");
     databaseUrl = databaseUrl.replaceFirst("/[^/]+$", "/department");
