@@ -1033,6 +1033,10 @@ FROM twinbox_pause AS p;
 --   For an event that is known already. If its payload has changed, that is reported but not sent.
 --   Defined in V47.
 
+-- outbox_count_unpublished(topic text) RETURNS bigint
+--   Counts the events of a topic that are scheduled, queued or dead.
+--   Defined in V49.
+
 -- outbox_dead(topic text DEFAULT NULL::text, error_like text DEFAULT NULL::text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100) RETURNS TABLE(id uuid, topic_name text, ordering_key text, blocked bigint, dead_at timestamptz, attempts integer, last_error text, created_at timestamptz, payload_bytes integer, attributes jsonb)
 --   Defined in V5.
 
@@ -1162,7 +1166,7 @@ FROM twinbox_pause AS p;
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
---   Defined in V47, V48.
+--   Defined in V47, V48, V49.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
@@ -1236,6 +1240,10 @@ FROM twinbox_pause AS p;
 --   Where a run starts to read. The lookback finds rows that appeared late, but nothing before the beginning.
 --   Defined in V47.
 
+-- produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
+--   Returns the names with which produce would refuse to start. It is for preview, so it undoes what a start records.
+--   Defined in V49.
+
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
 --   Defined in V5.
 
@@ -1285,7 +1293,7 @@ FROM twinbox_pause AS p;
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Allows another value for a name that is recorded.
---   Defined in V18, V27.
+--   Defined in V18, V27, V49.
 
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair and returns the number of ids. Every function that repairs something ends with it.

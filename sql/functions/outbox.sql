@@ -51,6 +51,17 @@ BEGIN
 END
 $$;
 
+-- ==== outbox_count_unpublished
+-- Counts the events of a topic that are scheduled, queued or dead.
+
+CREATE OR REPLACE FUNCTION outbox_count_unpublished(topic text)
+RETURNS bigint
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT (SELECT count(*) FROM pubsub_outbox_scheduled WHERE topic_name = topic) + (SELECT count(*) FROM pubsub_outbox_queue WHERE topic_name = topic)
+$$;
+
 -- ==== outbox_dead
 
 CREATE OR REPLACE FUNCTION outbox_dead(
@@ -752,6 +763,9 @@ DECLARE
 BEGIN
   IF refusal IS NOT NULL THEN
     RAISE EXCEPTION '%', refusal USING ERRCODE = 'check_violation';
+  ELSIF due_at < '2000-01-01Z' THEN
+    RAISE WARNING 'Event % is due at once, because its due_at is %.', event_id, due_at
+      USING HINT = 'Check whether the time comes from a field that is not set. Convert Unix seconds with to_timestamp(seconds).';
   END IF;
   -- Reading pubsub_outbox would make serializable transactions fail each other, so outbox_move_due looks there.
   INSERT INTO pubsub_outbox_scheduled (id, topic_name, source, event_key, payload, attributes, ordering_key, due_at)

@@ -348,6 +348,23 @@ IMMUTABLE
 -- In UTC, where every day has 24 hours.
 RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
+-- ==== produce_try_names
+-- Returns the names with which produce would refuse to start. It is for preview, so it undoes what a start records.
+
+CREATE OR REPLACE FUNCTION produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[])
+RETURNS TABLE (setting text, used_by text, value text, known text)
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+BEGIN
+  PERFORM FROM produce_similar_topics(its_topic, its_source, query_hash, its_tables);
+  RETURN QUERY SELECT * FROM twinbox_use_names('{twinbox.source,query.sql}', ARRAY[its_topic, query_hash], ARRAY[its_source, its_topic]);
+  RAISE SQLSTATE 'TWUND';
+EXCEPTION WHEN SQLSTATE 'TWUND' THEN
+END
+$$;
+
 -- ==== produce_watermark_set
 
 CREATE OR REPLACE FUNCTION produce_watermark_set(topic text, source text, type text, value text, who text, reason text)

@@ -13,6 +13,7 @@ AS $$
 DECLARE
   copies   bigint := (SELECT count(*) FROM twinbox_copies(its_user, its_value) WHERE its_setting = 'topic.name');
   accepted text[];
+  old_name text;
 BEGIN
   IF copies > 0 THEN
     RAISE EXCEPTION 'produce has queued events again under the name %, and % would apply % of them a second time', its_value, its_user, copies
@@ -23,6 +24,26 @@ BEGIN
   WHERE EXISTS (SELECT FROM twinbox_name WHERE setting = its_setting AND used_by = its_user)
   ON CONFLICT DO NOTHING
   RETURNING ARRAY[format('%s=%s for %s', setting, value, used_by)] INTO accepted;
+  IF accepted IS NOT NULL AND its_setting = 'topic.name' THEN
+    SELECT value INTO old_name
+    FROM twinbox_name
+    WHERE setting = its_setting AND used_by = its_user AND value <> its_value AND outbox_count_unpublished(value) > 0;
+    IF FOUND THEN
+      RAISE EXCEPTION 'The topic % still has scheduled or unpublished events (%), which % would never get under the name %',
+        old_name, outbox_count_unpublished(old_name), its_user, its_value
+        USING HINT = format('Keep the old name until they are published, or emit them under the new name and discard the old ones. '
+                            '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
+    END IF;
+  ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
+    -- A renamed consumer inherits such a topic. Otherwise, renaming both at once would get past the refusal above.
+    INSERT INTO twinbox_name
+    SELECT setting, its_value, value
+    FROM twinbox_name
+    WHERE setting = 'topic.name'
+      AND used_by IN (SELECT value FROM twinbox_name WHERE setting = its_setting AND used_by = its_user)
+      AND outbox_count_unpublished(value) > 0
+    ON CONFLICT DO NOTHING;
+  END IF;
   RETURN twinbox_audit_add('accept_name', reason, accepted);
 END
 $$;

@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V48. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V49. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -23,7 +23,7 @@ BEGIN
              WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
-             WHEN p.proname IN ('produce_refuse_copies', 'produce_record_preview') THEN 'twinbox_produce, twinbox_maintain'
+             WHEN p.proname IN ('produce_refuse_copies', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
@@ -44,7 +44,7 @@ BEGIN
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
-        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_move_due', 'produce_allow', 'produce_record_preview')
+        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
   LOOP
     IF converts THEN
       -- These forms of outbox_put and outbox_schedule call another one, which checks the caller's rights.
@@ -164,6 +164,6 @@ BEGIN
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
   -- For preview
   GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
-  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview, produce_try_names TO twinbox_reconcile;
 END
 $$;

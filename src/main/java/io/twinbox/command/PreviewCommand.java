@@ -6,10 +6,12 @@ import io.twinbox.command.cli.Heartbeat;
 import io.twinbox.command.cli.LocalRunSettings;
 import io.twinbox.command.cli.Shell;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.database.NameCheck;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.produce.BigQueryConfiguration;
 import io.twinbox.produce.EventLimit;
 import io.twinbox.produce.Pages;
 import io.twinbox.produce.RangeQuery;
@@ -32,6 +34,7 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -117,6 +120,7 @@ final class PreviewCommand implements Callable<Integer> {
       if (csv != null) {
         report.writeCsv(outbox, csv);
       }
+      requireAcceptedNames(JdbcClient.create(jdbc));
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"));
     }
     return 0;
@@ -171,6 +175,16 @@ final class PreviewCommand implements Callable<Integer> {
                   .addValue("bytes", bytes, Types.BIGINT));
         };
     return query.run(range, cost, progress, progress);
+  }
+
+  /** This comes after the counts, because they show whether a new name is safe to accept. */
+  private void requireAcceptedNames(JdbcClient jdbc) {
+    List<Finding> refusals =
+        NameCheck.preview(jdbc, environment, new BigQueryConfiguration().tableFinder());
+    if (!refusals.isEmpty()) {
+      spec.commandLine().getErr().println("produce would refuse to start.");
+      throw new StartupException(refusals);
+    }
   }
 
   private void requireWithinLimit(long events, long allowed) {

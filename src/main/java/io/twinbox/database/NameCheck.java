@@ -22,9 +22,11 @@ import org.springframework.stereotype.Component;
 /** Refuses to start with a name that would make known events look new. */
 @Component
 @ConditionalOnRouteSet({"consume", "produce"})
-class NameCheck {
+public class NameCheck {
 
   private static final String QUERY = "query.sql";
+  private static final String NEW_TOPIC =
+      "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and take effect again";
 
   private record Name(String setting, String usedBy, String value) {}
 
@@ -87,6 +89,28 @@ class NameCheck {
     }
   }
 
+  /** Returns the reasons why produce would refuse to start, and records no name. */
+  public static List<Finding> preview(JdbcClient jdbc, Environment settings, TableFinder finder) {
+    String query = query(settings);
+    return jdbc.sql("SELECT * FROM produce_try_names(?, ?, ?, ?)")
+        .params(
+            settings.getProperty("topic.name"),
+            settings.getProperty("twinbox.source"),
+            hash(query),
+            finder.tablesIn(query).toArray(String[]::new))
+        .query(
+            (row, n) -> {
+              Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
+              // accept-name knows a query only after produce has tried to start with it.
+              return name.setting.equals(QUERY)
+                  ? new Finding(
+                      NEW_TOPIC.formatted(name.value, row.getString(4)),
+                      "Set the name back, or start produce and follow the steps in its error (docs/add-a-topic.md#change-a-name).")
+                  : changed(jdbc, name, row.getString(4));
+            })
+        .list();
+  }
+
   /** Returns the query with the values of its settings, or an empty string if there is none. */
   private static String query(Environment settings) {
     Path file = TopicSettings.folder(settings).resolve(QUERY);
@@ -115,13 +139,12 @@ class NameCheck {
             : " If it shares no table with %s, it also starts by itself once that produce has run with this version."
                 .formatted(known);
     return new Finding(
-        "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and take effect again"
-            .formatted(name.value, known),
+        NEW_TOPIC.formatted(name.value, known),
         """
         Choose the case that applies (docs/add-a-topic.md#change-a-name):
         - It is a second topic, with consumers of its own: leave twinbox.produce.from as it is, and run the command below.%s
         - It was renamed: set the name back. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead.
-        - It was renamed, and must keep the new name: %s. Then run the command below.
+        - It was renamed, and must keep the new name: %s. Wait until the old name has no scheduled or unpublished events. Then run the command below.
         %s"""
             .formatted(wait, skipOldRows(jdbc, topics), accept(name)));
   }
@@ -132,7 +155,7 @@ class NameCheck {
           case "twinbox.source" ->
               "If the new source has the same rows, " + skipOldRows(jdbc, name.usedBy);
           case "topic.name" ->
-              "If produce has already run under the new name, first erase the copies that it has published, whichever name you keep";
+              "If produce has already run under the new name, first erase the copies that it has published, whichever name you keep. Keep the old name as long as it has scheduled or unpublished events";
           default -> "Keep the new value only if no old event can arrive again";
         };
     return new Finding(

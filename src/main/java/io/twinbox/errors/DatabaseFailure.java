@@ -60,7 +60,7 @@ public record DatabaseFailure(String cause, String advice) {
             + " number of pods."),
     ARGUMENTS(
         "42883 .*\\Woutbox_schedule\\(",
-        "Check the names and types of the arguments (docs/schedule.md), and that the database is migrated."),
+        "Check the names and types of the arguments (docs/schedule.md), and that the database is migrated. If due_at is in Unix seconds, write to_timestamp(seconds)."),
     TABLES(
         "42(P01|883) .*\\W(pubsub_outbox|outbox_|transactional_inbox|inbox_|produce_|twinbox_)",
         "Twinbox's tables are missing here. The migration job creates them (TWINBOX_MIGRATIONS=only)."

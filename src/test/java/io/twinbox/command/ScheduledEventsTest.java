@@ -2,12 +2,15 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.command.cli.Databases;
+import io.twinbox.errors.DatabaseFailure;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.env.MockEnvironment;
 
 /** The function outbox_schedule, and what operators can do with its events. */
 class ScheduledEventsTest extends HeldDatabaseTestBase {
@@ -210,5 +214,49 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
                 "SELECT twinbox_text(payload) FROM pubsub_outbox WHERE outbox_add_doubt(attributes, created_at) <> '{}' ORDER BY seq",
                 String.class))
         .containsExactly("due in the lost time", "scheduled again");
+  }
+
+  @Test
+  void aDueTimeFromAnUnsetFieldGetsAWarningAndIsDueAtOnce() throws SQLException {
+    String schedule = "SELECT outbox_schedule('orders', 'x', event_key => '%s', due_at => '%1$s')";
+    try (Connection session = dataSource(databaseUrl).getConnection();
+        Statement statement = session.createStatement()) {
+      for (String unset : List.of("0001-01-01Z", "1899-12-30Z", "1970-01-21Z")) {
+        statement.execute(schedule.formatted(unset));
+        assertThat((Throwable) statement.getWarnings()).hasMessageContaining("is due at once");
+      }
+      statement.execute(schedule.formatted("2020-01-01Z"));
+      assertThat((Throwable) statement.getWarnings()).isNull();
+    }
+    assertThat(move()).hasSize(4);
+  }
+
+  @Test
+  void unixSecondsAsADueTimeGetTheAdviceToConvertThem() {
+    String schedule = "SELECT outbox_schedule('orders', 'x', event_key => 'a', due_at => %s)";
+
+    Throwable failure = catchThrowable(() -> jdbc.execute(schedule.formatted("1800000000")));
+
+    assertThat(DatabaseFailure.of(failure, new MockEnvironment()).advice())
+        .contains("to_timestamp");
+    jdbc.execute(schedule.formatted("to_timestamp(1800000000)"));
+  }
+
+  @Test
+  @Tag("slow")
+  void aConsumerGetsNoNewTopicNameWhileTheOldNameHasUnpublishedEvents() {
+    String accept = "accept-name --setting=topic.name --used-by=charges --value=sales";
+    schedule("later", "30 days", null);
+    emit("queued");
+
+    assertThat(commit(accept)).isOne();
+    assertThat(err.toString()).contains("orders still has scheduled or unpublished events (2)");
+    repair("outbox-discard --topic=orders --ids=queued");
+    assertThat(commit(accept)).isOne();
+
+    assertThat(run(err.toString().split("`", -1)[1].split(" "))).isZero();
+    assertThat(out.toString()).containsPattern("scheduled +1 ");
+    repair("outbox-discard --topic=orders --ids=later");
+    repair(accept);
   }
 }

@@ -64,6 +64,20 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
+  void aConsumerThatIsRenamedWithItsTopicLeavesNoScheduledEventBehind() {
+    String accept = "SELECT twinbox_accept_name(?, ?, ?, 'test')";
+    check();
+    jdbc.execute("SELECT outbox_schedule('orders', 'x', event_key => 'a', due_at => now())");
+    jdbc.queryForList(accept, "twinbox.consumer", SUBSCRIPTION_PATH, "sales-ledger");
+
+    assertThatThrownBy(() -> check("twinbox.consumer=sales-ledger", "topic.name=sales"))
+        .hasMessageContaining("--setting='topic.name' --used-by='sales-ledger' --value='sales'");
+    assertThatThrownBy(() -> jdbc.queryForList(accept, "topic.name", "sales-ledger", "sales"))
+        .hasMessageContaining("orders still has");
+    check("twinbox.consumer=sales-ledger");
+  }
+
+  @Test
   void topicsShareASourceAndHaveSeveralConsumersWhoseSubscriptionsMayChange() {
     check();
     check("subscription.name=renamed", "twinbox.consume.key=attributes.outbox_id ");

@@ -137,6 +137,7 @@ class ReconcileRoleTest {
             "reconcile_record",
             "produce_record_preview",
             "produce_refuse_copies",
+            "produce_try_names",
             "reconcile_unapplied",
             "reconcile_arrival",
             "reconcile_is_quiet",

@@ -40,15 +40,22 @@ class PreviewTest extends ProduceFixture {
   }
 
   private int twinbox(String command) {
+    return twinbox(command, Map.of());
+  }
+
+  private int twinbox(String command, Map<String, Object> edits) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
     Map<String, Object> login =
         Map.of(
             "spring.datasource.username",
-            command.contains("produce-allow") ? "allower" : "previewer",
+            command.contains("--yes") ? "allower" : "previewer",
             "spring.datasource.password",
             "p");
-    return Commands.line(TopicSettings.with(twinbox.getEnvironment(), login), arguments -> {}, null)
+    return Commands.line(
+            TopicSettings.with(TopicSettings.with(twinbox.getEnvironment(), edits), login),
+            arguments -> {},
+            null)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(command.split(" "));
@@ -223,5 +230,24 @@ ORDER BY currency
 
     assertThat(queued()).hasSize(5);
     assertThat(count("produce_allowance")).isOne();
+  }
+
+  @Test
+  @Tag("slow")
+  void itFailsForANameThatProduceRefusesAndRecordsNoName() {
+    rows(3);
+    run();
+    long names = count("twinbox_name");
+    Map<String, Object> edited = Map.of("twinbox.source", "edited");
+
+    assertThat(twinbox("preview", Map.of("topic.name", "sales"))).isOne();
+    assertThat(err.toString()).contains("topic.name is sales, but orders has used");
+    assertThat(twinbox("preview", Map.of("topic.name", "new", "twinbox.source", "new"))).isZero();
+    assertThat(twinbox("preview", edited)).isOne();
+    assertThat(err.toString()).contains("twinbox.source is edited", "twinbox.produce.from=2026");
+    assertThat(count("twinbox_name")).isEqualTo(names);
+
+    assertThat(twinbox(err.toString().split("`", -1)[1].replace("'", ""))).as("%s", err).isZero();
+    assertThat(twinbox("preview", edited)).isZero();
   }
 }
