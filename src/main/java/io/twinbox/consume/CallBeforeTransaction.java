@@ -73,7 +73,9 @@ class CallBeforeTransaction implements Predicate, Processor {
             delivery.key,
             delivery.waitsFor(),
             delivery.isStored(),
-            delivery.isStored() ? delivery.row.failedAt() : null),
+            delivery.isStored() ? delivery.row.failedAt() : null,
+            Messages.orderingKey(delivery.message)),
+        delivery.permit,
         delivery.call,
         request -> {
           restoreCheck.called(delivery.key);

@@ -6,6 +6,7 @@ import io.opentelemetry.context.Scope;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.call.CallOutcome;
+import io.twinbox.handler.call.Pace.Permit;
 import io.twinbox.pubsub.Messages;
 import java.time.Instant;
 import java.util.Map;
@@ -61,6 +62,9 @@ final class Delivery implements SafeCopyProperty {
 
   /** What has become of the consumer's call. */
   final CallOutcome call = new CallOutcome();
+
+  /** The permit for its call. It is set before the attempt, and released by the worker. */
+  Permit permit;
 
   /** Stays set if the call fails, because an edited route may hide that. */
   boolean callUnfinished;

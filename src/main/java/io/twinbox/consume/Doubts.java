@@ -62,12 +62,7 @@ class Doubts {
 
   /** A message may have been stored when its consumer was not known to make calls. */
   void beforeCall(Delivery delivery) {
-    try {
-      admit(delivery);
-    } catch (RetryException e) {
-      calls.pace().passTurn(delivery.isStored());
-      throw e;
-    }
+    admit(delivery);
     if (mayBeInDoubt(delivery)) {
       run(
           "SELECT call_doubt(:consumer, :keys, make_interval(secs => :repeatSeconds), false)",

@@ -5,6 +5,7 @@ import static com.google.common.collect.Iterators.filter;
 import com.google.common.primitives.Longs;
 import io.twinbox.database.Pause;
 import io.twinbox.handler.call.Pace;
+import io.twinbox.handler.call.Pace.Permit;
 import io.twinbox.pubsub.Messages;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -125,7 +126,7 @@ final class Lanes {
       if (open.isEmpty()) {
         wait();
       } else {
-        TimeUnit.NANOSECONDS.timedWait(this, nanosUntilTurn());
+        TimeUnit.NANOSECONDS.timedWait(this, nanosUntilPermit());
       }
       lane = removeNext();
     }
@@ -144,7 +145,7 @@ final class Lanes {
   private Lane removeNext() {
     boolean paused = !pause.tryBegin();
     Lane next = firstThatFitsInMemory(filter(inOrder(), lane -> !paused || isStored(lane)));
-    if (next != null && takeTurn(next)) {
+    if (next != null && acquirePermit(next)) {
       open.remove(next);
       if (paused) {
         pause.handOver();
@@ -179,50 +180,55 @@ final class Lanes {
     return null;
   }
 
-  /** A stored message has had its turn already, and one that is held back makes no call. */
-  private boolean takeTurn(Lane lane) {
+  /** A stored message has its permit already, and one that is held back makes no call. */
+  private boolean acquirePermit(Lane lane) {
     if (isStored(lane) || lane.messages.element().isHeldBack()) {
       return true;
     }
     boolean storedGoFirst = storedAreWaiting && pace.storedAreNext();
-    return !storedGoFirst && pace.takeTurn(false);
+    Delivery first = lane.messages.element();
+    first.permit = storedGoFirst ? null : pace.tryAcquire(false);
+    return first.permit != null;
   }
 
-  /**
-   * Waits this long for the first of the turns. Meanwhile, fresh messages leave every other one.
-   */
-  synchronized int awaitTurnsOfStored(int most, Duration patience) throws InterruptedException {
+  /** Waits for a permit to call. Meanwhile, stored messages get every second permit. */
+  synchronized List<Permit> awaitPermitsForStored(int most, Duration patience)
+      throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     storedAreWaiting = true;
     try {
       for (long left = patience.toNanos(); left > 0; left = end - System.nanoTime()) {
-        int turns = takeTurnsOfStored(most);
-        if (turns > 0) {
-          return turns;
+        List<Permit> permits = permitsForStored(most);
+        if (!permits.isEmpty()) {
+          return permits;
         }
-        TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, nanosUntilTurn()));
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, nanosUntilPermit()));
       }
-      return 0;
+      return List.of();
     } finally {
       storedAreWaiting = false;
       notifyAll();
     }
   }
 
-  /** At most 50 ms, because a turn may be passed on in the meantime. */
-  private long nanosUntilTurn() {
-    long nanos = pause.allowsWork() ? pace.nanosUntilTurn() : Long.MAX_VALUE;
+  /** At most 50 ms, because a permit may be released in the meantime. */
+  private long nanosUntilPermit() {
+    long nanos = pause.allowsWork() ? pace.nanosUntilPermit() : Long.MAX_VALUE;
     return Longs.constrainToRange(nanos, 2_000_000, 50_000_000);
   }
 
-  /** Returns how many stored messages may be taken now. */
-  synchronized int takeTurnsOfStored(int most) {
+  /** Returns a permit for each stored message that may be taken now. */
+  synchronized List<Permit> permitsForStored(int most) {
     boolean inTurn = pace.storedAreNext() || open.isEmpty() || isStored(open.getLast());
-    int turns = 0;
-    while (inTurn && turns < most && pause.allowsWork() && pace.takeTurn(true)) {
-      turns++;
+    List<Permit> permits = new ArrayList<>();
+    while (inTurn && permits.size() < most && pause.allowsWork()) {
+      Permit permit = pace.tryAcquire(true);
+      if (permit == null) {
+        break;
+      }
+      permits.add(permit);
     }
-    return turns;
+    return permits;
   }
 
   private static boolean isStored(Lane lane) {

@@ -8,14 +8,17 @@ import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.Pause;
-import io.twinbox.handler.call.IdempotentCaller;
+import io.twinbox.handler.call.Pace.Permit;
 import java.io.UncheckedIOException;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.camel.Body;
 import org.apache.camel.Consumer;
 import org.apache.camel.Endpoint;
@@ -43,25 +46,21 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   private final ObjectMapper json = new ObjectMapper();
   private final Workers workers;
-  private final IdempotentCaller calls;
   private final MessageKey keys;
   private final ProducerTemplate routes;
   private final Pause pause;
   private volatile Consumer replay;
-  private volatile int turns;
+
+  /** The current poll's permits that no message has got yet. */
+  final Queue<Permit> permits = new ConcurrentLinkedQueue<>();
+
   private int inProgress;
   private long bytesInProgress;
   private boolean mayBeMore;
 
-  StoredMessages(
-      Workers workers,
-      IdempotentCaller calls,
-      MessageKey keys,
-      ProducerTemplate routes,
-      Pause consumePause) {
+  StoredMessages(Workers workers, MessageKey keys, ProducerTemplate routes, Pause consumePause) {
     this.pause = consumePause;
     this.workers = workers;
-    this.calls = calls;
     this.keys = keys;
     this.routes = routes;
   }
@@ -71,13 +70,15 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     replay = consumer;
     try {
       int free = awaitNextPoll();
-      turns = free > 0 ? workers.lanes().awaitTurnsOfStored(free, PAUSE) : 0;
-      if (free > 0 && turns == 0) {
-        wakePoller();
+      if (free > 0) {
+        permits.addAll(workers.lanes().awaitPermitsForStored(free, PAUSE));
+        if (permits.isEmpty()) {
+          wakePoller();
+        }
       }
-      boolean begins = turns > 0 && pause.tryBegin();
+      boolean begins = !permits.isEmpty() && pause.tryBegin();
       if (!begins) {
-        start(List.of());
+        release(permits);
       }
       return begins;
     } catch (InterruptedException e) {
@@ -106,23 +107,25 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   /** How many messages {@code take.sql} may take. */
   public int room() {
-    return turns;
+    return permits.size();
   }
 
   /** Hands rows of {@code take.sql} to the workers. */
   public void start(@Body List<Map<String, Object>> rows) {
-    for (int unused = turns - rows.size(); unused > 0; unused--) {
-      calls.pace().passTurn(true);
-    }
-    turns = 0;
-    rows.forEach(row -> start(row, System.nanoTime() + RUN.toNanos()));
+    rows.forEach(row -> start(row, permits, System.nanoTime() + RUN.toNanos()));
     if (!rows.isEmpty()) {
       wakePoller();
     }
   }
 
-  private void start(Map<String, Object> row, long endOfRun) {
+  private static void release(Queue<Permit> unused) {
+    unused.forEach(Permit::release);
+    unused.clear();
+  }
+
+  private void start(Map<String, Object> row, Queue<Permit> available, long endOfRun) {
     Delivery delivery = restore(row, new Table(row, endOfRun));
+    delivery.permit = available.poll();
     count(row, 1);
     pause.handOver();
     workers.add(delivery);
@@ -172,7 +175,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     private final Map<String, Object> row;
     private final long endOfRun;
     private final int holds = pause.hold().count();
-    private boolean hasTurnForNext;
+    private final Queue<Permit> permitForNext = new ArrayDeque<>();
     private boolean hasNext;
 
     Table(Map<String, Object> row, long endOfRun) {
@@ -200,17 +203,15 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
     @Override
     public boolean mayTakeNext() {
-      hasTurnForNext =
-          row.get("ordering_key") != null
-              && System.nanoTime() - endOfRun < 0
-              && ServiceHelper.isStarted(replay)
-              && workers.lanes().takeTurnsOfStored(1) == 1;
-      return hasTurnForNext;
+      return row.get("ordering_key") != null
+          && System.nanoTime() - endOfRun < 0
+          && ServiceHelper.isStarted(replay)
+          && permitForNext.addAll(workers.lanes().permitsForStored(1));
     }
 
     @Override
     public void tookNext(Map<String, Object> next) {
-      start(next, endOfRun);
+      start(next, permitForNext, endOfRun);
       hasNext = true;
     }
 
@@ -218,9 +219,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     public void ack() {
       count(row, -1);
       pause.end();
-      if (hasTurnForNext && !hasNext) {
-        calls.pace().passTurn(true);
-      }
+      release(permitForNext);
       if (!hasNext) {
         wakePoller();
       }
@@ -243,9 +242,9 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return false;
   }
 
-  /** Gives back the turns of a poll that has failed. Otherwise they would count as lost calls. */
+  /** Releases the permits that a poll has not used. Otherwise they would count as lost calls. */
   private void endPoll() {
-    start(List.of());
+    release(permits);
     pause.end();
   }
 }

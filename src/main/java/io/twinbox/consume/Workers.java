@@ -109,6 +109,11 @@ class Workers implements DisposableBean {
     } catch (RuntimeException | Error e) {
       // An edit, or what the handler has left in its exchange, has kept the route from storing it.
       deadLetters.store(delivery, null, e);
+    } finally {
+      // Without calls, permits only make fresh and stored messages alternate, so each one counts.
+      if (calls.hasRoute()) {
+        delivery.permit.release();
+      }
     }
   }
 

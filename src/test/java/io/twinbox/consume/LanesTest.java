@@ -107,7 +107,7 @@ class LanesTest {
     lanes.release(first, true);
 
     next("stored");
-    assertThat(lanes.takeTurnsOfStored(1)).isZero();
+    assertThat(lanes.permitsForStored(1)).isEmpty();
     paused = false;
     next("second");
   }
@@ -118,10 +118,10 @@ class LanesTest {
     add("second", "", 0);
 
     next("first");
-    assertThat(lanes.takeTurnsOfStored(1)).isOne();
-    assertThat(lanes.takeTurnsOfStored(1)).isZero();
+    assertThat(lanes.permitsForStored(1)).hasSize(1);
+    assertThat(lanes.permitsForStored(1)).isEmpty();
     next("second");
-    assertThat(lanes.takeTurnsOfStored(3)).isEqualTo(3);
+    assertThat(lanes.permitsForStored(3)).hasSize(3);
   }
 
   @Test
@@ -162,7 +162,7 @@ class LanesTest {
   void aTurnThatIsPassedOnIsNoticed() throws InterruptedException {
     doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
         .when(pace)
-        .nanosUntilTurn();
+        .nanosUntilPermit();
     add("fresh", "", 0);
 
     next("fresh");

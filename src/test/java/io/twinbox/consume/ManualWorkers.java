@@ -6,13 +6,14 @@ import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 import static org.springframework.test.util.ReflectionTestUtils.setField;
 
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.handler.call.Pace;
+import io.twinbox.handler.call.Pace.Permit;
 import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.camel.Exchange;
@@ -58,7 +59,9 @@ public final class ManualWorkers {
    * @param replay runs that route
    */
   public boolean attemptStored(Runnable replay) {
-    setField(beans.getBean(StoredMessages.class), "turns", 1);
+    Queue<Permit> permits = beans.getBean(StoredMessages.class).permits;
+    permits.clear();
+    permits.add(permit());
     replay.run();
     boolean wasDue = !taken.isEmpty();
     while (!taken.isEmpty()) {
@@ -72,9 +75,13 @@ public final class ManualWorkers {
     return wasDue;
   }
 
+  /** The pod's own pace follows the real time, so each message gets a new one. */
+  private static Permit permit() {
+    return new Pace(Clock.systemUTC()).tryAcquire(true);
+  }
+
   private void run(Delivery delivery) {
-    // The pace follows the real time.
-    setField(beans.getBean(IdempotentCaller.class), "pace", new Pace(Clock.systemUTC()));
+    delivery.permit = permit();
     invokeMethod(beans.getBean(Workers.class), "applyOrStore", List.of(delivery));
   }
 

@@ -10,12 +10,12 @@ import io.twinbox.errors.SqlState;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.call.OpenCalls.Known;
+import io.twinbox.handler.call.Pace.Permit;
 import io.twinbox.handler.request.CallException;
 import io.twinbox.handler.request.Lookups;
 import io.twinbox.handler.request.RequestRunner;
 import io.twinbox.handler.request.RequestSequence;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.function.Consumer;
 import org.apache.camel.Message;
 import org.springframework.context.event.EventListener;
@@ -77,6 +77,7 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
+    pace.expectSeveralHosts(Hosts.areSeveral(folder.camel(), folder.callDefinitions()));
     keySuffix = KeySuffix.of(folder.camel(), folder.callDefinitions());
     routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
@@ -113,7 +114,11 @@ public class IdempotentCaller {
    * @param tables reads the consumer's tables as they are now
    */
   public void call(
-      Event event, CallOutcome outcome, Consumer<Message> request, Lookups.Database tables) {
+      Event event,
+      Permit permit,
+      CallOutcome outcome,
+      Consumer<Message> request,
+      Lookups.Database tables) {
     RouteVersion version = routeVersion;
     Known known = event.key() == null || version == null ? null : openCalls.begin(event, version);
     if (known != null) {
@@ -122,18 +127,15 @@ public class IdempotentCaller {
       outcome.response = known.answer() == null ? outcome.response : known.answer();
     }
     if (known == null || outcome.response != null) {
-      pace.passTurn(event.stored());
-    } else if (known.doubt() != null) {
-      pace.passTurn(event.stored());
+      return;
+    }
+    if (known.doubt() != null) {
       throw new RetryException(Retry.NEVER, known.doubt());
     } else if (known.waived()) {
       outcome.notCarriedOut = true;
-      pace.passTurn(event.stored());
     } else if (known.forgotten() && known.atMostOnce()) {
-      pace.passTurn(event.stored());
       throw notRepeated(known);
     } else if (known.forgotten() || known.routeChanged()) {
-      pace.passTurn(event.stored());
       throw new RetryException(
           Retry.NEVER,
           "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s"
@@ -148,7 +150,7 @@ public class IdempotentCaller {
       Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
       RequestSequence call =
           new RequestSequence(known.key(), known.maybeBusy(), atMostOnce, sameRows);
-      request(event, call, known.partlyDone(), outcome, request);
+      request(event, permit, call, known.partlyDone(), outcome, request);
     }
   }
 
@@ -176,13 +178,14 @@ public class IdempotentCaller {
 
   private void request(
       Event event,
+      Permit permit,
       RequestSequence call,
       boolean wasPartlyDone,
       CallOutcome outcome,
       Consumer<Message> request) {
     Timer.Sample start = Timer.start();
-    Instant began = pace.began();
-    call.beforeFurtherRequest(pace::awaitFurtherRequest);
+    permit.beginCall();
+    call.throttleWith(permit);
     try {
       outcome.response = route.run(request, call);
       outcome.notCarriedOut = !call.hasSent();
@@ -190,10 +193,8 @@ public class IdempotentCaller {
         outcome.releaseRows = call::releaseRows;
       }
       if (call.hasRequested()) {
-        pace.succeeded();
+        permit.succeeded();
         start.stop(answered);
-      } else {
-        pace.passTurn(event.stored());
       }
     } catch (CallException e) {
       outcome.notCarriedOut = !e.isEffective();
@@ -201,15 +202,14 @@ public class IdempotentCaller {
       if (atMostOnce && e.isEffective()) {
         start.stop(e.isOutage() ? outage : refused);
         throw new RetryException(
-            pace.failed(event, began, e, true), leftToOperator(e.getMessage(), outcome.partlyDone));
+            permit.failed(event, e), leftToOperator(e.getMessage(), outcome.partlyDone));
       }
       RuntimeException lookup = call.failedLookup();
       if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
         // It says nothing about the service or the message.
-        pace.passTurn(event.stored(), call.hasRequested());
         throw lookup;
       }
-      Retry retry = pace.failed(event, began, e, call.hasRequested());
+      Retry retry = permit.failed(event, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);
       if (e.isFinal() && e.isOutage()) {
         throw new RetryException(
@@ -224,8 +224,10 @@ public class IdempotentCaller {
       }
       throw new RetryException(
           e.isFinal() ? Retry.NEVER : retry,
-          Pace.retryAfter(e),
-          e.getMessage() + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
+          e.retryAfter(),
+          e.getMessage()
+              + (e.retryAfter().isZero() ? "" : ". It asked to wait, with Retry-After")
+              + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
     }
   }
 }

@@ -2,49 +2,39 @@ package io.twinbox.handler.call;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.CallException;
+import io.twinbox.handler.request.RequestSequence;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.hc.core5.http.HttpStatus;
 
 /**
- * Decides when the next message may call the service. Until it is their turn, messages stay in
- * Pub/Sub.
+ * Decides when the next message may call the service. Until it gets a {@link Permit}, a message
+ * stays in Pub/Sub.
  *
- * <p>If several messages fail and none succeeds, the service is unavailable: one message tries each
- * second. A message that fails while others succeed says nothing about the service, and backs off
- * on its own. Calls that are made at most once also have a {@link LossLimit}.
+ * <p>If the route has one host, permits follow that host's {@link HostPace}. Otherwise, a message's
+ * host is known only just before its request, and the message is stored if that host is not ready.
+ * Calls that are made at most once also have a {@link LossLimit}.
  */
 public final class Pace {
-
-  private static final int OUTAGE_THRESHOLD = 5;
-  private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
-  private static final int FORBIDDEN = 403;
-  private static final int TOO_MANY_REQUESTS = 429;
-  private static final int SERVICE_UNAVAILABLE = 503;
-
   private final InstantSource clock;
-  private final RateLimit limit = new RateLimit();
   private final LossLimit losses = new LossLimit();
   private final RequestSlots slots = new RequestSlots();
+  private final HostPace onlyHost = new HostPace();
+  private final Map<String, HostPace> hosts = boundedMap();
   private final boolean atMostOnce;
 
-  /** The keys of messages that have failed since the last success. */
-  private final Set<String> failing = new HashSet<>();
+  /** The keys of messages that have hit a rate limit. */
+  private final Set<String> limitedBefore = Collections.newSetFromMap(boundedMap());
 
-  /** The keys of messages that have had a 429. */
-  private final Set<String> limitedBefore =
-      Collections.newSetFromMap(
-          CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
-
-  private Instant lastSuccess = Instant.MIN;
-  private Instant nextProbe = Instant.MIN;
+  private boolean hasSeveralHosts;
   private boolean storedAreNext;
   private boolean probesWithNewest;
 
@@ -57,8 +47,20 @@ public final class Pace {
     this.atMostOnce = atMostOnce;
   }
 
+  private static <V> Map<String, V> boundedMap() {
+    return CacheBuilder.newBuilder().maximumSize(10_000).<String, V>build().asMap();
+  }
+
+  synchronized void expectSeveralHosts(boolean several) {
+    hasSeveralHosts = several;
+  }
+
+  synchronized void share(double perSecond, int pods, int position) {
+    slots.share(perSecond, pods, position);
+  }
+
   synchronized boolean isUnavailable() {
-    return failing.size() >= OUTAGE_THRESHOLD;
+    return onlyHost.isUnavailable();
   }
 
   /**
@@ -69,151 +71,143 @@ public final class Pace {
     return isUnavailable() && probesWithNewest;
   }
 
-  /** Returns how long a message has to wait. */
-  public synchronized long nanosUntilTurn() {
-    return nanosUntilTurn(clock.instant());
-  }
-
-  private long nanosUntilTurn(Instant now) {
-    Instant turn = Collections.max(List.of(limit.nextTurn(now), slots.next(now)));
-    if (isUnavailable() && nextProbe.isAfter(turn)) {
-      turn = nextProbe;
-    }
-    if (atMostOnce && losses.nextTurn().isAfter(turn)) {
-      turn = losses.nextTurn();
-    }
-    return turn.isAfter(now) ? Duration.between(now, turn).toNanos() : 0;
-  }
-
   /** Whether a stored message goes next if a fresh one is also waiting. The two kinds alternate. */
   public synchronized boolean storedAreNext() {
     return storedAreNext;
   }
 
-  /** Returns whether a message may begin now. */
-  public synchronized boolean takeTurn(boolean stored) {
+  public synchronized long nanosUntilPermit() {
+    return nanosUntilPermit(clock.instant());
+  }
+
+  private long nanosUntilPermit(Instant now) {
+    Instant next =
+        Collections.max(
+            List.of(onlyHost.nextCall(now), slots.next(now), atMostOnce ? losses.nextTurn() : now));
+    return Duration.between(now, next).toNanos();
+  }
+
+  /** Returns null if no message may begin now. */
+  public synchronized Permit tryAcquire(boolean stored) {
     Instant now = clock.instant();
-    if (nanosUntilTurn(now) > 0) {
-      return false;
+    if (nanosUntilPermit(now) > 0) {
+      return null;
     }
     slots.take(now);
-    limit.takeTurn(now);
+    onlyHost.reserve(now);
     losses.takeTurn(now);
     storedAreNext = !stored;
-    nextProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
-    return true;
+    return new Permit(stored);
   }
 
-  /** A message that makes no request has not used its turn. */
-  public synchronized void passTurn(boolean stored) {
-    passTurn(stored, false);
-  }
+  /** Lets one message make its call. Whoever holds it has to release it, used or not. */
+  public final class Permit implements RequestSequence.Throttle {
+    private final boolean stored;
+    private HostPace host = onlyHost;
+    private String hostName = "the service";
+    private Instant began;
+    private boolean hasUsedSlot;
+    private boolean isSpent;
 
-  /** For a failure that says nothing about the service. A request before it has used its slot. */
-  synchronized void passTurn(boolean stored, boolean hasRequested) {
-    if (!hasRequested) {
-      slots.giveBack(clock.instant());
+    Permit(boolean stored) {
+      this.stored = stored;
     }
-    storedAreNext = stored;
-    limit.passTurn(clock.instant());
-    losses.refund();
-    nextProbe = Instant.MIN;
-  }
 
-  synchronized void share(double perSecond, int pods, int position) {
-    slots.share(perSecond, pods, position);
-  }
-
-  /** A call that has begun goes ahead of the messages that wait for a turn. */
-  void awaitFurtherRequest() {
-    Duration wait;
-    synchronized (this) {
-      Instant now = clock.instant();
-      wait = Duration.between(now, slots.take(now));
+    void beginCall() {
+      synchronized (Pace.this) {
+        began = clock.instant();
+        host.began(began);
+      }
     }
-    Uninterruptibles.sleepUninterruptibly(wait);
-  }
 
-  /** Records that a call begins, and returns the time. */
-  synchronized Instant began() {
-    Instant now = clock.instant();
-    limit.began(now);
-    return now;
-  }
-
-  synchronized void succeeded() {
-    losses.succeeded();
-    responded();
-  }
-
-  private void responded() {
-    lastSuccess = clock.instant();
-    failing.clear();
-    limit.accepted();
-  }
-
-  /** Records a failed call, and returns when its message is tried again. */
-  synchronized Retry failed(
-      Event event, Instant began, CallException failure, boolean hasRequested) {
-    if (atMostOnce && failure.isEffective()) {
-      limit.pauseUntil(clock.instant().plus(retryAfter(failure)));
-      return Retry.NEVER;
+    /** The permit includes one slot. Further requests go ahead of the messages that wait. */
+    @Override
+    public void awaitSlot() {
+      Duration wait;
+      synchronized (Pace.this) {
+        Instant now = clock.instant();
+        wait = Duration.between(now, hasUsedSlot ? slots.take(now) : now);
+        hasUsedSlot = true;
+      }
+      Uninterruptibles.sleepUninterruptibly(wait);
     }
-    // A revoked API key gets 403, and so may a single forbidden payment.
-    if (!failure.isOutage() && failure.status() != FORBIDDEN) {
-      recordRejection(event, failure, hasRequested);
-      return Retry.COUNTED;
-    }
-    boolean noSuccessSinceLastFailure =
-        event.failedAt() == null || lastSuccess.isBefore(event.failedAt());
-    slowDown(event, began, failure, noSuccessSinceLastFailure);
-    return retry(failure, noSuccessSinceLastFailure, isUnavailable());
-  }
 
-  /** The message is to blame: the service has rejected it, or it has made no request. */
-  private void recordRejection(Event event, CallException failure, boolean hasRequested) {
-    if (failure.status() == 0) {
-      passTurn(event.stored(), hasRequested);
-    } else {
-      responded();
-      losses.refund();
+    @Override
+    public void admit(String name, boolean mayPostpone) {
+      synchronized (Pace.this) {
+        if (hasSeveralHosts && !name.equals(hostName)) {
+          Instant now = clock.instant();
+          // A call ends at an outage, so the host of its previous request is available.
+          host.responded(now);
+          host = hosts.computeIfAbsent(name, unknown -> new HostPace());
+          Duration wait = Duration.between(now, host.nextCall(now));
+          if (mayPostpone && !wait.isZero()) {
+            hasUsedSlot = false;
+            throw new RetryException(
+                Retry.BACKOFF,
+                wait,
+                "The request was postponed, because %s is unavailable or limits its requests"
+                    .formatted(name));
+          }
+          host.reserve(now);
+          beginCall();
+        }
+        hostName = name;
+      }
     }
-  }
 
-  /** The service may be to blame, unless other messages succeed while this one keeps failing. */
-  private void slowDown(
-      Event event, Instant began, CallException failure, boolean noSuccessSinceLastFailure) {
-    losses.refund();
-    probesWithNewest ^= !event.stored();
-    Instant now = clock.instant();
-    // Stored messages can exceed the limit, too. So a message's first 429 always counts.
-    if (failure.status() == TOO_MANY_REQUESTS
-        && (limitedBefore.add(event.key()) || noSuccessSinceLastFailure)) {
-      limit.exceeded(began, now, retryAfter(failure));
-    } else if (noSuccessSinceLastFailure && !isUnavailable()) {
-      failing.add(event.key());
+    void succeeded() {
+      synchronized (Pace.this) {
+        isSpent = true;
+        losses.succeeded();
+        host.responded(clock.instant());
+      }
     }
-    if (noSuccessSinceLastFailure && failure.status() == SERVICE_UNAVAILABLE) {
-      limit.pauseUntil(now.plus(retryAfter(failure)));
-    }
-  }
 
-  private static Retry retry(
-      CallException failure, boolean noSuccessSinceLastFailure, boolean isUnavailable) {
-    if (!failure.isOutage() && !isUnavailable) {
-      return Retry.COUNTED;
+    /** Records a failed call, and returns when its message is tried again. */
+    Retry failed(Event event, CallException failure) {
+      boolean isLost = atMostOnce && failure.isEffective();
+      if (!isLost && !failure.isOutage() && failure.status() == 0) {
+        // A step of the route has failed, which says nothing about the host.
+        return Retry.COUNTED;
+      }
+      synchronized (Pace.this) {
+        Instant now = clock.instant();
+        isSpent = true;
+        if (isLost) {
+          host.noteRetryAfter(hostName, event, failure, now);
+          return Retry.NEVER;
+        }
+        losses.refund();
+        // A revoked API key gets 403, and so may a single forbidden payment.
+        if (!failure.isOutage() && failure.status() != HttpStatus.SC_FORBIDDEN) {
+          host.responded(now);
+          return Retry.COUNTED;
+        }
+        probesWithNewest ^= !stored;
+        // Stored messages can exceed the limit, too. So a message's first 429 always counts.
+        if ((failure.isRateLimit() && limitedBefore.add(event.key())) || !host.failsAlone(event)) {
+          host.noteRetryAfter(hostName, event, failure, now);
+          host.slowDown(event, failure, began, now);
+        }
+        return host.retry(event, failure);
+      }
     }
-    if (!noSuccessSinceLastFailure) {
-      return Retry.BACKOFF;
-    }
-    return isUnavailable || failure.status() == TOO_MANY_REQUESTS
-        ? Retry.SOON
-        : Retry.SHORT_BACKOFF;
-  }
 
-  static Duration retryAfter(CallException failure) {
-    return failure.retryAfter().compareTo(MAX_RETRY_AFTER) > 0
-        ? MAX_RETRY_AFTER
-        : failure.retryAfter();
+    /** Lets the next message begin at once, unless this one's call has tested the host. */
+    public void release() {
+      synchronized (Pace.this) {
+        if (isSpent) {
+          return;
+        }
+        isSpent = true;
+        if (!hasUsedSlot) {
+          slots.giveBack(clock.instant());
+        }
+        storedAreNext = stored;
+        onlyHost.cancelReservation(clock.instant());
+        losses.refund();
+      }
+    }
   }
 }

@@ -66,10 +66,9 @@ final class RateLimit {
     refusals <<= 1;
   }
 
-  void exceeded(Instant began, Instant now, Duration retryAfter) {
+  void exceeded(Instant began, Instant now) {
     accepted.removeLastOccurrence(began);
     refusals = refusals << 1 | 1;
-    pauseUntil(now.plus(retryAfter));
     if (Integer.bitCount(refusals) >= Integer.SIZE / 4) {
       allowed = accepted.size();
       // The service's window may have some time to run.

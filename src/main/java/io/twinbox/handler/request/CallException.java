@@ -1,9 +1,12 @@
 package io.twinbox.handler.request;
 
 import java.time.Duration;
+import org.apache.hc.core5.http.HttpStatus;
 
 /** Why a message has no response. The text is safe to log and to store. */
 public final class CallException extends RuntimeException {
+
+  private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
 
   private final boolean outage;
   private final boolean effective;
@@ -20,7 +23,7 @@ public final class CallException extends RuntimeException {
       boolean isFinal) {
     super(message);
     this.status = status;
-    this.retryAfter = retryAfter;
+    this.retryAfter = retryAfter.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : retryAfter;
     this.isFinal = isFinal;
     this.outage = outage;
     this.effective = effective;
@@ -29,6 +32,12 @@ public final class CallException extends RuntimeException {
   /** Whether the service is unavailable or busy, which says nothing about the message. */
   public boolean isOutage() {
     return outage;
+  }
+
+  /** Some services report a rate limit as 403 with Retry-After, which counts as an outage. */
+  public boolean isRateLimit() {
+    return status == HttpStatus.SC_TOO_MANY_REQUESTS
+        || (status == HttpStatus.SC_FORBIDDEN && outage);
   }
 
   /** Whether the service may have done what it was asked to. */
@@ -46,7 +55,7 @@ public final class CallException extends RuntimeException {
     return isFinal;
   }
 
-  /** How long the service asked to wait, or zero. */
+  /** How long the service asked to wait, up to an hour, or zero. */
   public Duration retryAfter() {
     return retryAfter;
   }

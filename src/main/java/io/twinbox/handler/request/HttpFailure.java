@@ -25,6 +25,7 @@ import org.apache.hc.core5.http.HttpHeaders;
  */
 final class HttpFailure {
 
+  private static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
 
   /** Wrong credentials, timeout, too early, too many requests. */
@@ -81,6 +82,7 @@ final class HttpFailure {
           || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }
     return status >= 500
+        || (status == FORBIDDEN && !header(response, HttpHeaders.RETRY_AFTER).isEmpty())
         || TRY_LATER.contains(status)
         || maybeBusy && bodyContains(response, IN_PROGRESS);
   }

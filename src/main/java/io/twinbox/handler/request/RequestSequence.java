@@ -3,6 +3,7 @@ package io.twinbox.handler.request;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.RetryException;
 import io.twinbox.handler.request.WithheldValues.Sent;
 import io.twinbox.handler.request.WithheldValues.Withheld;
 import io.twinbox.handler.template.Texts;
@@ -22,10 +23,20 @@ import org.apache.camel.component.http.HttpMethods;
 import org.apache.camel.util.CaseInsensitiveMap;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.net.Host;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /** One run of {@code call.camel.yaml}. Tracks whether its HTTP requests may have taken effect. */
 public final class RequestSequence {
+
+  /** Decides when the call's requests may be sent. */
+  public interface Throttle {
+    /** Waits until the configured rate allows a request. */
+    default void awaitSlot() {}
+
+    /** Runs just before a request is sent, and throws if the call has to be postponed. */
+    default void admit(String host, boolean mayPostpone) {}
+  }
 
   private static final String PROPERTY = "call";
 
@@ -64,7 +75,7 @@ public final class RequestSequence {
   /** The last response whose status its step calls final. */
   private Exception finalRefusal;
 
-  private Runnable beforeFurtherRequest = () -> {};
+  private Throttle throttle = new Throttle() {};
 
   /**
    * @param maybeBusy whether the service may still be processing an earlier request with this key
@@ -118,7 +129,7 @@ public final class RequestSequence {
     return failure;
   }
 
-  /** Returns why a statement has failed, or null. */
+  /** Returns why a statement has failed or a request was postponed, or null. */
   public RuntimeException failedLookup() {
     return failedLookup;
   }
@@ -140,9 +151,7 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
-    if (hasRequested) {
-      beforeFurtherRequest.run();
-    }
+    throttle.awaitSlot();
     hasRequested = true;
     return new Request(exchange, options);
   }
@@ -153,8 +162,8 @@ public final class RequestSequence {
     WithheldValues.of(exchange).keepBody(exchange);
   }
 
-  public void beforeFurtherRequest(Runnable wait) {
-    beforeFurtherRequest = wait;
+  public void throttleWith(Throttle limits) {
+    throttle = limits;
   }
 
   public String key() {
@@ -260,6 +269,7 @@ public final class RequestSequence {
           throw sameKey;
         }
       }
+      admit(request);
       addCredentials(request);
       if (observed.isLookup()) {
         lookups.afterGet();
@@ -274,6 +284,18 @@ public final class RequestSequence {
       // Does nothing unless traces are on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
+    }
+
+    /** A call that is made at most once cannot begin again after one of its requests. */
+    private void admit(ClassicHttpRequest request) {
+      String host =
+          new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
+              .toString();
+      try {
+        throttle.admit(host, !(atMostOnce && effective));
+      } catch (RetryException e) {
+        throw lookupFailed(e);
+      }
     }
 
     private void addCredentials(ClassicHttpRequest request) {

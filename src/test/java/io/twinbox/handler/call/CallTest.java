@@ -69,7 +69,7 @@ class CallTest extends TwinboxTest {
         "TRUNCATE charge, transactional_inbox, transactional_inbox_call,"
             + " transactional_inbox_dead_letter");
     provider.reset();
-    running().forEach(pod -> pace(pod).succeeded());
+    running().forEach(pod -> pace(pod).new Permit(false).succeeded());
   }
 
   private static Pace pace(ConfigurableApplicationContext pod) {
@@ -201,12 +201,10 @@ class CallTest extends TwinboxTest {
     awaitCharges(1);
     for (ConfigurableApplicationContext pod : running()) {
       for (int i = 0; !pace(pod).isUnavailable(); i++) {
-        pace(pod)
+        pace(pod).new Permit(false)
             .failed(
-                new Event("key " + i, null, false, null),
-                Instant.now(),
-                new CallException(true, false, "", 0, Duration.ZERO, false),
-                false);
+                new Event("key " + i, null, false, null, null),
+                new CallException(true, false, "", 0, Duration.ZERO, false));
       }
     }
 

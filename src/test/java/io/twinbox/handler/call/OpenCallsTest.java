@@ -85,7 +85,8 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   private Known begin(String key) {
-    return table.begin(new Event(key, null, true, null), new RouteVersion("route", true, null));
+    return table.begin(
+        new Event(key, null, true, null, null), new RouteVersion("route", true, null));
   }
 
   /** Ends an attempt that has failed, as the route dead-letter does. */
@@ -330,7 +331,8 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   private Known begin(String key, String files) {
-    return table.begin(new Event(key, null, true, null), new RouteVersion("route", true, files));
+    return table.begin(
+        new Event(key, null, true, null, null), new RouteVersion("route", true, files));
   }
 
   private void keep(Known attempt, String rows) {
@@ -369,13 +371,15 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(
             table
                 .begin(
-                    new Event("unknown", null, true, null), new RouteVersion("edited", false, null))
+                    new Event("unknown", null, true, null, null),
+                    new RouteVersion("edited", false, null))
                 .routeChanged())
         .isTrue();
     assertThat(
             table
                 .begin(
-                    new Event("refused", null, true, null), new RouteVersion("edited", false, null))
+                    new Event("refused", null, true, null, null),
+                    new RouteVersion("edited", false, null))
                 .routeChanged())
         .isFalse();
     assertThat(begin("unknown").routeChanged()).as("after a rollback").isFalse();
@@ -390,7 +394,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(begin("Müller 1").routeChanged()).isFalse();
     assertThat(begin("東京-1").routeChanged()).isTrue();
     assertThat(begin("spaced ").routeChanged()).isTrue();
-    Event event = new Event("suffixes", null, true, null);
+    Event event = new Event("suffixes", null, true, null, null);
     assertThat(table.begin(event, new RouteVersion("route", false, null)).routeChanged()).isTrue();
   }
 
@@ -400,7 +404,8 @@ class OpenCallsTest extends TwinboxTest {
 
     assertThat(
             table.begin(
-                new Event("stored", null, false, null), new RouteVersion("route", true, null)))
+                new Event("stored", null, false, null, null),
+                new RouteVersion("route", true, null)))
         .isNull();
   }
 

@@ -1,8 +1,11 @@
 package io.twinbox.handler.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.call.Pace.Permit;
 import io.twinbox.handler.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,32 +27,35 @@ class PaceTest {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private Pace pace = new Pace(() -> now);
 
+  private String host = "provider";
+  private String orderingKey;
+
+  /** Begins a call, as a message does that has got its permit earlier. */
+  private Permit call() {
+    Permit permit = pace.new Permit(false);
+    permit.beginCall();
+    permit.admit(host, true);
+    return permit;
+  }
+
   private Retry fails(String key, Instant failedAt, int status, int retryAfter) {
     now = now.plusNanos(1_000);
-    return pace.failed(
-        new Event(key, null, failedAt != null, failedAt),
-        pace.began(),
-        new CallException(
-            status != 402 && status != 403,
-            false,
-            "",
-            status,
-            Duration.ofSeconds(retryAfter),
-            false),
-        false);
+    boolean outage = status != 402 && (status != 403 || retryAfter > 0);
+    return call()
+        .failed(
+            new Event(key, null, failedAt != null, failedAt, orderingKey),
+            new CallException(outage, false, "", status, Duration.ofSeconds(retryAfter), false));
   }
 
   private void outcomeIsUnknown(boolean outage) {
-    pace.failed(
-        new Event("key " + now, null, false, null),
-        pace.began(),
-        new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false),
-        false);
+    call()
+        .failed(
+            new Event("key " + now, null, false, null, null),
+            new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false));
   }
 
   private void succeeds() {
-    pace.began();
-    pace.succeeded();
+    call().succeeded();
   }
 
   /** Offers a backlog for this long, and returns how many messages began. */
@@ -56,7 +63,7 @@ class PaceTest {
     int turns = 0;
     for (int millis = 0; millis < 1_000 * seconds; millis++) {
       now = now.plusMillis(1);
-      if (pace.takeTurn(false)) {
+      if (pace.tryAcquire(false) != null) {
         turns++;
         call.run();
       }
@@ -70,7 +77,7 @@ class PaceTest {
     assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
     assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
 
-    pace.succeeded();
+    succeeds();
 
     assertThat(turns(1, () -> {})).isEqualTo(1_000);
   }
@@ -79,7 +86,7 @@ class PaceTest {
   void messagesThatFailWhileOthersSucceedBackOffOnTheirOwn() {
     Instant failedAt = now;
     now = now.plusSeconds(1);
-    pace.succeeded();
+    succeeds();
 
     assertThat(IntStream.range(0, 100).mapToObj(i -> fails("stuck " + i, failedAt, 500, 0)))
         .containsOnly(Retry.BACKOFF);
@@ -95,10 +102,8 @@ class PaceTest {
     int calls = 0;
     for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
       // The route replay looks for stored messages, and finds none.
-      if (pace.takeTurn(true)) {
-        pace.passTurn(true);
-      }
-      for (; calls < 1_000 && pace.takeTurn(false); calls++) {
+      Optional.ofNullable(pace.tryAcquire(true)).ifPresent(Permit::release);
+      for (; calls < 1_000 && pace.tryAcquire(false) != null; calls++) {
         outcomeIsUnknown(outage);
       }
     }
@@ -149,9 +154,15 @@ class PaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {429, 503})
-  void nobodyCallsUntilRetryAfterHasPassed(int status) {
-    fails("first", null, status, 60);
+  @ValueSource(ints = {403, 429, 503})
+  void retryAfterPausesTheHostOnlyWhenSeveralOrderingKeysGetIt(int status) {
+    orderingKey = "one tenant";
+    IntStream.range(0, 4).forEach(i -> fails("event " + i, null, status, 900));
+    assertThat(turns(1, () -> {})).isEqualTo(1_000);
+
+    orderingKey = null;
+    fails("second", null, status, 60);
+    fails("third", null, status, 60);
 
     assertThat(turns(59, () -> {})).isZero();
     assertThat(turns(3, () -> {})).isPositive();
@@ -201,10 +212,12 @@ class PaceTest {
         now.isBefore(end);
         now = now.plusMillis(random.nextInt(8))) {
       Pace pod = pods.get(random.nextInt(pods.size()));
-      if (pod.takeTurn(false)) {
+      Permit permit = pod.tryAcquire(false);
+      if (permit != null) {
         requests.add(now);
         // As when the route rejects a response with status 200.
-        pod.passTurn(false, true);
+        permit.awaitSlot();
+        permit.release();
       }
     }
 
@@ -217,12 +230,13 @@ class PaceTest {
   @Test
   void messagesWithoutARequestAreNotLimited() {
     pace.share(1, 1, 0);
-    now = now.plusNanos(pace.nanosUntilTurn());
+    now = now.plusNanos(pace.nanosUntilPermit());
     for (int i = 0; i < 1_000; i++) {
-      assertThat(pace.takeTurn(false)).isTrue();
-      assertThat(pace.takeTurn(false)).isFalse();
+      Permit permit = pace.tryAcquire(false);
+      assertThat(permit).isNotNull();
+      assertThat(pace.tryAcquire(false)).isNull();
       now = now.plusMillis(5);
-      pace.passTurn(false);
+      permit.release();
     }
   }
 
@@ -252,5 +266,25 @@ class PaceTest {
     turns(20, call);
 
     assertThat(turns(10, call)).isGreaterThan(6_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429, 900", "503, 900", "429, 0", "500, 0", "0, 0"})
+  void aHostThatFailsDelaysNoOtherHost(int status, int retryAfter) {
+    pace.expectSeveralHosts(true);
+
+    assertThatThrownBy(
+            () ->
+                IntStream.range(0, 10).forEach(i -> fails("event " + i, null, status, retryAfter)))
+        .hasMessageContaining("postponed", host)
+        .isInstanceOfSatisfying(
+            RetryException.class,
+            e -> assertThat(e.minPause()).isGreaterThan(Duration.ofSeconds(retryAfter - 1)));
+    host = "another";
+    assertThat(turns(1, this::succeeds)).isEqualTo(1_000);
+
+    host = "provider";
+    now = now.plusSeconds(retryAfter + 20);
+    assertThat(turns(1, this::succeeds)).isEqualTo(1_000);
   }
 }

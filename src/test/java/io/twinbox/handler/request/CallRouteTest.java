@@ -143,7 +143,7 @@ class CallRouteTest extends CallRouteFixture {
             });
     provider.answerWith(
         request -> new Answer(503, "", Map.of("Retry-After", "Fri, 01 Jan 2100 00:00:00 GMT")));
-    assertThat(failure(CHARGE).retryAfter().toDays()).isGreaterThan(365);
+    assertThat(failure(CHARGE).retryAfter().toHours()).isOne();
   }
 
   @ParameterizedTest

@@ -1,0 +1,120 @@
+package io.twinbox.handler.call;
+
+import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.request.CallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.hc.core5.http.HttpStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Learns from a host's responses when it may get the next call. {@link Pace} synchronises access.
+ *
+ * <p>If several messages fail and none succeeds, the host is unavailable: one message tries each
+ * second. A message that fails while others succeed says nothing about the host, and backs off on
+ * its own.
+ */
+final class HostPace {
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
+  private static final int OUTAGE_THRESHOLD = 5;
+  private static final int PAUSE_THRESHOLD = 3;
+  private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
+
+  private final RateLimit limit = new RateLimit();
+
+  /** The keys of messages that have failed since the last success. */
+  private final Set<String> failing = new HashSet<>();
+
+  /** The ordering keys that have got a Retry-After since the last success, and when it ends. */
+  private final Map<String, Instant> askedToWait = new HashMap<>();
+
+  private Instant lastSuccess = Instant.MIN;
+  private Instant nextProbe = Instant.MIN;
+  private Instant loggedPauseEnds = Instant.MIN;
+
+  boolean isUnavailable() {
+    return failing.size() >= OUTAGE_THRESHOLD;
+  }
+
+  Instant nextCall(Instant now) {
+    return Collections.max(List.of(limit.nextTurn(now), isUnavailable() ? nextProbe : now, now));
+  }
+
+  void reserve(Instant now) {
+    limit.takeTurn(now);
+    nextProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
+  }
+
+  void cancelReservation(Instant now) {
+    limit.passTurn(now);
+    nextProbe = Instant.MIN;
+  }
+
+  void began(Instant now) {
+    limit.began(now);
+  }
+
+  void responded(Instant now) {
+    lastSuccess = now;
+    failing.clear();
+    askedToWait.clear();
+    limit.accepted();
+  }
+
+  /** Whether other messages have succeeded since this one last failed. */
+  boolean failsAlone(Event event) {
+    return event.failedAt() != null && !lastSuccess.isBefore(event.failedAt());
+  }
+
+  /** Records a failure for which the host may be to blame. */
+  void slowDown(Event event, CallException failure, Instant began, Instant now) {
+    if (failure.isRateLimit()) {
+      limit.exceeded(began, now);
+    } else if (!isUnavailable()) {
+      failing.add(event.key());
+    }
+  }
+
+  /** One Retry-After may concern a single customer, so only several of them pause the host. */
+  void noteRetryAfter(String host, Event event, CallException failure, Instant now) {
+    if (!failure.isRateLimit() && failure.status() != HttpStatus.SC_SERVICE_UNAVAILABLE) {
+      return;
+    }
+    askedToWait.put(
+        event.orderingKey() == null ? event.key() : event.orderingKey(),
+        now.plus(failure.retryAfter()));
+    askedToWait.values().removeIf(end -> !end.isAfter(now));
+    if (askedToWait.size() < PAUSE_THRESHOLD) {
+      return;
+    }
+    // One customer's long wait must not extend a short limit of the whole account.
+    Instant end =
+        askedToWait.values().stream().sorted().toList().get(askedToWait.size() - PAUSE_THRESHOLD);
+    limit.pauseUntil(end);
+    if (now.isAfter(loggedPauseEnds)) {
+      loggedPauseEnds = end;
+      log.warn(
+          "All calls to {} are paused until {}, because it has answered several unrelated messages with status {} and Retry-After.",
+          host,
+          end,
+          failure.status());
+    }
+  }
+
+  Retry retry(Event event, CallException failure) {
+    if (!failure.isOutage() && !isUnavailable()) {
+      return Retry.COUNTED;
+    }
+    if (failsAlone(event)) {
+      return Retry.BACKOFF;
+    }
+    return isUnavailable() || failure.isRateLimit() ? Retry.SOON : Retry.SHORT_BACKOFF;
+  }
+}
