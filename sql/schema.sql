@@ -274,6 +274,10 @@ CREATE TABLE transactional_inbox_call (
   -- the service still knows its key. old: its key can be looked up at the service. unclear: it may have had another key, or
   -- a waiver.
   doubt text,
+  -- A salted hash of the settings with which the open calls were made, or NULL if that was not recorded.
+  settings_version text,
+  -- Whether the last attempt sent nothing only because it had other settings.
+  settings_changed boolean NOT NULL DEFAULT false,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();
@@ -303,6 +307,10 @@ CREATE TABLE transactional_inbox_consumer (
   key_suffix_route text,
   -- The longest twinbox.subscription.retention that it has had.
   longest_retention interval NOT NULL DEFAULT '7 days'::interval,
+  settings_salt uuid NOT NULL DEFAULT gen_random_uuid(),
+  -- The hash of the settings that its call reads, in the process that was seen last.
+  settings_version text,
+  settings_changed_at timestamptz,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
@@ -344,6 +352,9 @@ CREATE TABLE transactional_inbox_dead_letter (
   error_kind bigint,
   -- Equals last_dead_at if the last attempt has only waited for a lock.
   waited_at timestamptz,
+  -- Whether an operator has settled its call as made. It is kept here because the call is deleted before inbox_pass_on_doubt
+  -- runs.
+  call_was_found boolean NOT NULL DEFAULT false,
   CONSTRAINT transactional_inbox_dead_letter_pkey PRIMARY KEY (id),
   CONSTRAINT transactional_inbox_dead_letter_once UNIQUE (consumer, dead_letter_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
@@ -385,6 +396,8 @@ CREATE TABLE twinbox_audit (
   keys text[],
   -- The groups of failures that the operator has named. They tell a repeated repair from a misspelled one.
   groups text[] DEFAULT string_to_array(NULLIF(current_setting('twinbox.groups'::text, true), ''::text), ','::text),
+  -- Which repair it was, for the three that share the action call_never_made.
+  operation text,
   CONSTRAINT twinbox_audit_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER twinbox_audit_describe BEFORE INSERT ON twinbox_audit FOR EACH ROW EXECUTE FUNCTION twinbox_audit_describe();
@@ -490,12 +503,14 @@ FROM (VALUES
   (9,  'unknown, at most once',                  'unknown once',     'replay answer share start-over never-made'),
   (10, 'unknown, partly done',                   'partly done',      'replay answer start-over'),
   (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
-  (12, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
-  (13, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
-  (14, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
-  (15, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
-  (16, 'unknown, in doubt, recent, partly done', 'in doubt',         'answer share start-over replay:error'),
-  (17, 'unknown, in doubt, partly done',         'in doubt',         'answer share start-over')
+  (12, 'unknown, settings changed',              'settings',         'replay answer start-over never-made same-account'),
+  (13, 'unknown, partly done, settings changed', 'settings, partly', 'replay answer start-over same-account'),
+  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
+  (15, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
+  (16, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
+  (17, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
+  (18, 'unknown, in doubt, recent, partly done', 'in doubt',         'answer share start-over replay:error'),
+  (19, 'unknown, in doubt, partly done',         'in doubt',         'answer share start-over')
 ) AS rule (caution, state, kind, allows)
 LEFT JOIN (VALUES
   ('untried', 'inbox-replay, inbox-discard',
@@ -520,6 +535,12 @@ LEFT JOIN (VALUES
   ('partly done once', 'call-answer',
    'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
+  ('settings', 'call-answer, call-never-made, call-same-account',
+   'Their calls may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
+  ('settings, partly', 'call-answer, call-same-account',
+   'A request of each call has succeeded with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
+   'a request of its call has succeeded with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
   ('in doubt', 'call-answer',
    'Their calls may have been made before a restore. call-settle settles them from the service''s records.',
    'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
@@ -805,16 +826,16 @@ FROM twinbox_pause AS p;
 -- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
 --   Makes a change to the calls of those stored messages for which call_rule allows it, has the messages tried again, and
 --   returns their number. responses has one for each id: the new response or, for resend, a part of the stored one.
---   Defined in V42.
+--   Defined in V42, V50.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
 --   Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
 --   of all these messages, and also if they were settled.
---   Defined in V41.
+--   Defined in V41, V50.
 
 -- call_doubt_advice(its_consumer text) RETURNS text
 --   Says which of the service's records the command call-settle needs.
---   Defined in V41, V43.
+--   Defined in V41, V43, V50.
 
 -- call_doubt_reason(doubt text) RETURNS text
 --   The error of a message whose call is in doubt, or NULL if it is not.
@@ -848,6 +869,16 @@ FROM twinbox_pause AS p;
 --   whose outcome is unknown. Skips calls of which a request has succeeded.
 --   Defined in V7, V9, V38, V41, V42.
 
+-- call_settings_advice(its_consumer text) RETURNS text
+--   Asks for the export of each account if the consumer's settings have changed since its first call in doubt, or is NULL.
+--   Defined in V50.
+
+-- call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean) RETURNS boolean
+--   Follows call_begin in its transaction. Returns whether an earlier attempt that is still open may have had other
+--   settings, and otherwise records those of this attempt. is_repeatable says that nothing else keeps the call from being
+--   repeated.
+--   Defined in V50.
+
 -- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
 --   Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
 --   keeps its key, and a waiver that it has.
@@ -859,7 +890,7 @@ FROM twinbox_pause AS p;
 
 -- call_state(l transactional_inbox_dead_letter, c transactional_inbox_call) RETURNS text
 --   What is known of a stored message's call: a state in call_rule. inbox_message shows the part before the first comma.
---   Defined in V42.
+--   Defined in V42, V50.
 
 -- inbox_analyze() RETURNS void
 --   Analyzes the tables of stored messages and calls if they have doubled in size. Autovacuum would take up to a minute.
@@ -886,6 +917,11 @@ FROM twinbox_pause AS p;
 --   Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event.
 --   are_fresh: they are from Pub/Sub, not from an outbox.
 --   Defined in V41.
+
+-- inbox_doubt_ends(since timestamptz, attributes json) RETURNS timestamptz
+--   The last due time at which a message that has been in doubt since the given time still puts its follow-up events in
+--   doubt.
+--   Defined in V50.
 
 -- inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz) RETURNS timestamptz
 --   The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
@@ -966,8 +1002,8 @@ FROM twinbox_pause AS p;
 
 -- inbox_pass_on_doubt() RETURNS trigger
 --   Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
---   and its row is deleted just before its handler runs.
---   Defined in V41.
+--   and its row is deleted just before its handler runs. The doubt stops at a message that fell due after inbox_doubt_ends.
+--   Defined in V41, V50.
 
 -- inbox_read_old_error() RETURNS trigger
 --   Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
@@ -1300,7 +1336,7 @@ FROM twinbox_pause AS p;
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
---   Defined in V20, V36.
+--   Defined in V20, V36, V50.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped

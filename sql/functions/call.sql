@@ -146,15 +146,26 @@ BEGIN
           waived = waived OR change = 'waive',
           doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
       WHERE consumer = one.consumer AND idempotency_key = one.key;
+    ELSIF change = 'same-account' THEN
+      -- The call stays open, so its age and the version of its files still count.
+      UPDATE transactional_inbox_call
+      SET settings_version = (SELECT settings_version FROM transactional_inbox_consumer WHERE consumer = one.consumer),
+          settings_changed = false
+      WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF one.is_in_doubt THEN
       -- The call stays open, so it is repeated only while the service knows its key.
       UPDATE transactional_inbox_call SET doubt = 'settled' WHERE consumer = one.consumer AND idempotency_key = one.key;
     END IF;
-    UPDATE transactional_inbox_dead_letter SET replay = true WHERE id = one.id;
+    UPDATE transactional_inbox_dead_letter SET replay = true, call_was_found = call_was_found OR was_made WHERE id = one.id;
     changed := array_append(changed, CASE WHEN keeps_key THEN one.key ELSE CAST(one.id AS text) END);
   END LOOP;
-  RETURN twinbox_audit_add(CASE WHEN replays THEN 'inbox_replay' WHEN was_made THEN 'call_answer' WHEN change IN ('repeat', 'waive') THEN 'call_' || change
-                                WHEN keeps_key THEN 'call_make' ELSE 'call_never_made' END, reason, changed);
+  PERFORM twinbox_audit_add(CASE WHEN replays THEN 'inbox_replay' WHEN was_made THEN 'call_answer'
+                                 WHEN change IN ('repeat', 'waive', 'same-account') THEN 'call_' || replace(change, '-', '_')
+                                 WHEN keeps_key THEN 'call_make' ELSE 'call_never_made' END, reason, changed);
+  IF change IN ('never-made', 'start-over', 'resend') AND changed IS NOT NULL THEN
+    UPDATE twinbox_audit SET operation = 'call-' || change WHERE id = (SELECT currval(pg_get_serial_sequence('twinbox_audit', 'id')));
+  END IF;
+  RETURN coalesce(cardinality(changed), 0);
 END
 $$;
 
@@ -183,8 +194,8 @@ AS $$
            CASE
              WHEN inbox_has_random_id(l.attributes) AND inbox_time(l.attributes, 'outbox_doubt') IS NOT NULL THEN 'unclear'
              WHEN EXISTS (TABLE new_consumer) OR l.published_at < it.began_at THEN 'unclear'
-             -- A dead letter may have been repeated with a new key, and another route may have sent another key.
-             WHEN l.due_at = 'infinity' OR least(since, c.called_at) <= greatest(now() - its_repeat_call, it.call_changed_at) THEN 'old'
+             -- A dead letter may have been repeated with a new key. Another route may have sent another key, and other settings may have chosen another account.
+             WHEN l.due_at = 'infinity' OR least(since, c.called_at) <= greatest(now() - its_repeat_call, it.call_changed_at, it.settings_changed_at) THEN 'old'
              ELSE 'recent'
            END AS doubt
     FROM unnest(keys) AS key
@@ -209,6 +220,8 @@ AS $$
     DO UPDATE SET doubt = excluded.doubt,
                   called_at = least(c.called_at, excluded.called_at),
                   open_calls = c.open_calls + 1,
+                  -- A refused call may have been made with other settings after the backup.
+                  settings_version = CASE WHEN c.open_calls > 0 THEN c.settings_version END,
                   -- What was in flight at the time of the backup has ended.
                   running = CASE WHEN anew THEN '{}' ELSE c.running END,
                   at_most_once = c.at_most_once OR excluded.at_most_once
@@ -236,6 +249,7 @@ SET search_path FROM CURRENT
 AS $$
   SELECT format('Export the calls that the service has carried out since %s to a CSV file with their idempotency keys and responses.',
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
+         || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
   -- An earlier call proves that the export reaches back far enough. Not every message makes one, so this covers ten.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
@@ -356,6 +370,49 @@ CREATE OR REPLACE FUNCTION call_repeat(ids bigint[], never_made boolean, reason 
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide(CASE WHEN never_made THEN 'never-made' ELSE 'repeat' END, ids, reason) $$;
 
+-- ==== call_settings_advice
+-- Asks for the export of each account if the consumer's settings have changed since its first call in doubt, or is NULL.
+
+CREATE OR REPLACE FUNCTION call_settings_advice(its_consumer text)
+RETURNS text
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT 'The settings of the call have changed. If you have switched to another service or account, the file needs the calls of both the old and the new one.'
+  FROM transactional_inbox_consumer
+  WHERE consumer = its_consumer AND settings_changed_at + interval '2 minutes' >= call_doubt_start(its_consumer)
+$$;
+
+-- ==== call_settings_changed
+-- Follows call_begin in its transaction. Returns whether an earlier attempt that is still open may have had other settings,
+-- and otherwise records those of this attempt. is_repeatable says that nothing else keeps the call from being repeated.
+
+CREATE OR REPLACE FUNCTION call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean)
+RETURNS boolean
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  changed boolean;
+BEGIN
+  SELECT CASE
+           WHEN open_calls = 1 THEN false
+           WHEN settings_version IS NOT NULL THEN settings_version <> its_settings
+           -- A restore, outbox-republish and pods of 0.8.0 record no settings, so any later change counts. The margin covers old pods that are still stopping.
+           ELSE EXISTS (SELECT FROM transactional_inbox_consumer
+                        WHERE consumer = its_consumer AND (settings_version <> its_settings OR settings_changed_at + interval '2 minutes' >= called_at))
+         END
+  INTO changed
+  FROM transactional_inbox_call
+  WHERE consumer = its_consumer AND idempotency_key = its_key;
+  UPDATE transactional_inbox_call
+  SET settings_version = CASE WHEN changed THEN settings_version ELSE its_settings END,
+      settings_changed = changed AND is_repeatable
+  WHERE consumer = its_consumer AND idempotency_key = its_key;
+  RETURN changed;
+END
+$$;
+
 -- ==== call_settle
 -- Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
 -- keeps its key, and a waiver that it has.
@@ -394,5 +451,5 @@ RETURN CASE
     ELSE ''
   END
   WHEN c.open_calls = 0 THEN 'not carried out'
-  ELSE 'unknown' || CASE WHEN c.partly_done THEN ', partly done' ELSE '' END || CASE WHEN c.at_most_once THEN ', at most once' ELSE '' END
+  ELSE 'unknown' || CASE WHEN c.partly_done THEN ', partly done' ELSE '' END || CASE WHEN c.at_most_once THEN ', at most once' WHEN c.settings_changed THEN ', settings changed' ELSE '' END
 END;

@@ -167,6 +167,19 @@ AS $$
   SELECT count(*) FROM dead
 $$;
 
+-- ==== inbox_doubt_ends
+-- The last due time at which a message that has been in doubt since the given time still puts its follow-up events in doubt.
+
+-- After a restore, a chain of events needs as long as the lost time to get as far as it was. The 35 days allow for due times that follow the calendar.
+CREATE OR REPLACE FUNCTION inbox_doubt_ends(since timestamptz, attributes json)
+RETURNS timestamptz
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT greatest(greatest(since, max(doubt_until + (doubt_until - greatest(backup, 'epoch')))) + interval '35 days', inbox_time(attributes, 'outbox_doubt_ends'))
+  FROM twinbox_restore
+$$;
+
 -- ==== inbox_doubt_since
 -- The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
 -- outbox_doubt. Returns the earliest time at which it may have had an effect, or NULL if it is not in doubt.
@@ -531,7 +544,7 @@ $$;
 
 -- ==== inbox_pass_on_doubt
 -- Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
--- and its row is deleted just before its handler runs.
+-- and its row is deleted just before its handler runs. The doubt stops at a message that fell due after inbox_doubt_ends.
 
 CREATE OR REPLACE FUNCTION inbox_pass_on_doubt()
 RETURNS trigger
@@ -541,10 +554,27 @@ SET search_path FROM CURRENT
 AS $$
 DECLARE
   since CONSTANT timestamptz := inbox_doubt_since(old.consumer, old.attributes, coalesce(old.published_at, old.last_dead_at));
+  due   timestamptz;
+  ends  timestamptz;
+  doubt jsonb;
 BEGIN
-  IF since IS NOT NULL THEN
-    PERFORM set_config('twinbox.doubt', CAST(outbox_doubt(since) AS text), true);
+  IF since IS NULL THEN
+    RETURN NULL;
   END IF;
+  due := least(old.published_at, inbox_time(old.attributes, 'outbox_created_at'), now(),
+               (SELECT created_at FROM pubsub_outbox WHERE id = inbox_event_id(old.attributes)));
+  -- If its call was found at the service, its handler may have run in the lost time, too.
+  ends := inbox_doubt_ends(greatest(since, CASE WHEN old.call_was_found THEN due END), old.attributes);
+  IF due > ends THEN
+    RETURN NULL;
+  END IF;
+  -- A long wait for an operator delays the follow-up events, which the lost time may have seen without that delay.
+  ends := ends + greatest(now() - greatest(due, inbox_doubt_until(old.consumer)) - interval '1 day', '0');
+  doubt := outbox_doubt(since);
+  IF ends > inbox_doubt_ends(since, '{}') THEN
+    doubt := doubt || jsonb_build_object('outbox_doubt_ends', outbox_doubt(ends) -> 'outbox_doubt');
+  END IF;
+  PERFORM set_config('twinbox.doubt', CAST(doubt AS text), true);
   RETURN NULL;
 END
 $$;

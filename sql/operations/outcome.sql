@@ -19,7 +19,7 @@ followed AS (
          m.last_error
   FROM repair AS r
   LEFT JOIN inbox_message AS m ON m.id = CASE WHEN r.id ~ '^[0-9]{1,18}$' THEN CAST(r.id AS bigint) END
-  WHERE action IN ('inbox_replay', 'inbox_discard', 'call_answer', 'call_repeat', 'call_never_made')
+  WHERE action IN ('inbox_replay', 'inbox_discard', 'call_answer', 'call_repeat', 'call_never_made', 'call_same_account')
   UNION ALL
   SELECT CASE
            WHEN q.seq IS NULL THEN CASE WHEN done.message_id IS NULL THEN 'discarded' ELSE 'published' END

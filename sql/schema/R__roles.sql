@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V49. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V50. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -66,7 +66,7 @@ BEGIN
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
                       'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error',
                       'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice', 'call_doubt_start',
-                      'twinbox_repairs', 'inbox_next_step')
+                      'twinbox_repairs', 'inbox_next_step', 'call_settings_changed')
   LOOP
     EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;

@@ -17,6 +17,7 @@ const REPAIRS = {
   'outbox-discard': { verb: 'Discard', danger: true },
   'inbox-assign-key': { verb: 'Assign keys to' },
   'call-repeat': { verb: 'Use a new key for' },
+  'call-same-account': { verb: 'Confirm the same account for', danger: true },
   'call-answer': { verb: 'Apply', single: 'Apply with a response' },
   'call-never-made': { verb: 'Call again with a new key for', single: 'Call again with a new key', danger: true },
 };

@@ -39,6 +39,7 @@ final class OperationCommand implements Callable<Integer> {
           "call-answer",
           "call-repeat",
           "call-resend",
+          "call-same-account",
           "call-never-made",
           "call-start-over",
           "outbox-replay",

@@ -6,6 +6,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.call.IdempotentCaller;
 import io.twinbox.handler.call.IdempotentCaller.Description;
+import io.twinbox.handler.call.SettingsVersion;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.util.List;
 import org.apache.camel.CamelContext;
@@ -44,6 +45,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   /** It needs the Camel context, which would be created without this factory if this needed it. */
   private final ObjectProvider<IdempotentCaller> calls;
 
+  private final SettingsVersion settings;
   private final StatementCheck statements;
   private final PubSubHealthIndicator health;
   private final String consumer;
@@ -55,6 +57,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   ConsumerNameLease(
       JdbcTemplate jdbc,
       ObjectProvider<IdempotentCaller> calls,
+      SettingsVersion settings,
       StatementCheck statements,
       PubSubHealthIndicator health,
       SubscriptionProperties properties,
@@ -63,6 +66,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
           String subscription) {
     this.jdbc = jdbc;
     this.calls = calls;
+    this.settings = settings;
     this.statements = statements;
     this.health = health;
     this.consumer = consumer;
@@ -121,6 +125,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
               == 1;
       if (ours && call.routeVersion() != null) {
         jdbc.update(recordSuffix, call.keySuffix(), consumer, call.routeVersion());
+        settings.record();
       }
     } catch (DataAccessException e) {
       if (SqlState.isSerializationFailure(e)) {

@@ -4,6 +4,7 @@ import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.NumericSimpleLanguage;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
@@ -22,7 +23,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
+import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.ToDefinition;
 import org.springframework.core.env.Environment;
 
 /**
@@ -107,6 +110,28 @@ public final class ConsumerFolder {
   public List<Path> callFiles() {
     return Stream.concat(parts.get(RouteFile.CALL).templates().stream(), Folders.jars(dir).stream())
         .toList();
+  }
+
+  /**
+   * Returns the texts outside its YAML in which a guarded call can name settings: its statements,
+   * its templates, and its steps in Java. The guard has put Camel's own templates into the steps.
+   */
+  public List<String> otherCallTexts() {
+    List<String> texts = new ArrayList<>();
+    for (ProcessorDefinition<?> step : Steps.of(callDefinitions())) {
+      Steps.expressions(step).forEach(expression -> texts.add(Steps.text(expression)));
+      if (step instanceof ToDefinition to) {
+        texts.add(to.getUri());
+      }
+    }
+    for (ParsedFile file : parts.get(RouteFile.CALL).files()) {
+      for (Path named : file.mentioned()) {
+        String text = TopicFile.beginning(named);
+        // In a template of another language, {{name}} is not a setting.
+        texts.add(Folders.name(named).endsWith(".sql") ? text : text.replace("{{", ""));
+      }
+    }
+    return texts;
   }
 
   /** Returns the files that the routes are in, and those that they name. */

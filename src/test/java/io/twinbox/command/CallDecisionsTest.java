@@ -47,49 +47,52 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       q | unknown, in doubt, recent, partly done | 1 | doubt = 'recent', partly_done = true
       r | unknown, in doubt, partly done         | 1 | doubt = 'old', partly_done = true
       s | unknown, in doubt                      | 0 | doubt = 'unclear', waived = true
+      t | unknown, settings changed              | 1 | settings_changed = true
+      u | unknown, partly done, settings changed | 1 | settings_changed = true, partly_done = true
       """);
 
   /**
    * A dot: skipped. R: replayed. S: replayed, and its doubt is settled. A: answered. K: made with a
-   * new key. M: made with its key. W: waived. D: discarded.
+   * new key. M: made with its key. W: waived. D: discarded. C: continued with new settings.
    */
   private static final List<String[]> OUTCOMES =
       table(
               """
-      abcdefghijklmnopqrs | way
-      R.RRRRRRRRRR....... | inbox-replay
-      R.RRRRRRRRRR....... | inbox-replay --error-like=422
-      R.RRRRRRRRRR....... | inbox-replay --error-like=service
-      R.RRRRRRRRRR....... | inbox-replay --error-like=%
-      ................... | inbox-replay --error-like=key
-      .......R....SS..S.. | inbox-replay --error-like=call~is~recent
-      .R.....R....SS..S.. | inbox-replay --error-like=Restored
-      RRRRRRRRRRRR....... | inbox-replay --ids=IDS
-      RRRRRRRRRRRRS...... | SELECT inbox_replay(ARRAY[IDS], 'r')
-      RRRRRRRRRRRRS...... | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
-      R.RRRRRRRRRR....... | SELECT inbox_replay('charges', 'r', NULL)
-      R.RRRRRRRRRR....... | SELECT inbox_replay('charges', 'r', '422')
-      R.R................ | SELECT inbox_replay('charges', 'r', NULL, max_rows => 2)
-      .......R....SS..S.. | SELECT inbox_replay('charges', 'r', 'call is recent')
-      ..AAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
-      ..AAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
-      ....A....A.A..A.... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
-      ..K................ | call-repeat
-      ..K................ | SELECT call_repeat(ARRAY[IDS], false, 'r')
-      ........KK..KKKK..W | call-never-made --ids=IDS
-      ........KK..KKKK..W | SELECT call_repeat(ARRAY[IDS], true, 'r')
-      ........KKKKKKKKKKW | call-start-over --ids=IDS
-      ........KKKKKKKKKKW | SELECT call_start_over(ARRAY[IDS], 'r')
-      ...K............... | call-resend --id=EACH --refusal=refus
-      ................... | call-resend --id=IDS --refusal=refus
-      .......A....AAAAAAA | call-settle --made=DIR/all.csv
-      ............MMM...W | call-settle --made=DIR/none.csv --others=make
-      ............MMMM..W | call-settle --made=DIR/none.csv --others=make-all
-      ............MMMM..W | SELECT call_settle(ARRAY[IDS], false, 'r')
-      ............WWWW..W | call-settle --made=DIR/none.csv --others=waive
-      ............WWWW..W | SELECT call_settle(ARRAY[IDS], true, 'r')
-      .W................. | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
-      DDDDDDD.DDDDDDDDDDD | inbox-discard --ids=IDS
+      abcdefghijklmnopqrstu | way
+      R.RRRRRRRRRR.......RR | inbox-replay
+      R.RRRRRRRRRR.......RR | inbox-replay --error-like=422
+      R.RRRRRRRRRR.......RR | inbox-replay --error-like=service
+      R.RRRRRRRRRR.......RR | inbox-replay --error-like=%
+      ..................... | inbox-replay --error-like=key
+      .......R....SS..S.... | inbox-replay --error-like=call~is~recent
+      .R.....R....SS..S.... | inbox-replay --error-like=Restored
+      RRRRRRRRRRRR.......RR | inbox-replay --ids=IDS
+      RRRRRRRRRRRRS......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
+      RRRRRRRRRRRRS......RR | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
+      R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', NULL)
+      R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', '422')
+      R.R.................. | SELECT inbox_replay('charges', 'r', NULL, max_rows => 2)
+      .......R....SS..S.... | SELECT inbox_replay('charges', 'r', 'call is recent')
+      ..AAAAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
+      ..AAAAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
+      ....A....A.A..A...... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
+      ..K.................. | call-repeat
+      ..K.................. | SELECT call_repeat(ARRAY[IDS], false, 'r')
+      ........KK..KKKK..WK. | call-never-made --ids=IDS
+      ........KK..KKKK..WK. | SELECT call_repeat(ARRAY[IDS], true, 'r')
+      ........KKKKKKKKKKWKK | call-start-over --ids=IDS
+      ........KKKKKKKKKKWKK | SELECT call_start_over(ARRAY[IDS], 'r')
+      ...K................. | call-resend --id=EACH --refusal=refus
+      ..................... | call-resend --id=IDS --refusal=refus
+      ...................CC | call-same-account --ids=IDS
+      .......A....AAAAAAA.. | call-settle --made=DIR/all.csv
+      ............MMM...W.. | call-settle --made=DIR/none.csv --others=make
+      ............MMMM..W.. | call-settle --made=DIR/none.csv --others=make-all
+      ............MMMM..W.. | SELECT call_settle(ARRAY[IDS], false, 'r')
+      ............WWWW..W.. | call-settle --made=DIR/none.csv --others=waive
+      ............WWWW..W.. | SELECT call_settle(ARRAY[IDS], true, 'r')
+      .W................... | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
+      DDDDDDD.DDDDDDDDDDDDD | inbox-discard --ids=IDS
       """)
           .stream()
           .skip(1)
@@ -102,6 +105,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
           WHEN to_jsonb(c) IS NOT DISTINCT FROM to_jsonb(old) THEN CASE WHEN replay THEN 'R' ELSE '.' END
           WHEN c.waived AND call_state(l, c) = 'not carried out' THEN 'W'
           WHEN NOT replay THEN '!'
+          WHEN to_jsonb(c) = to_jsonb(old) || '{"settings_changed": false}' THEN 'C'
           WHEN c.answer = 'found' THEN 'A'
           WHEN call_state(l, c) = 'not carried out' AND NOT c.partly_done THEN CASE c.key_number WHEN 1 THEN 'M' ELSE 'K' END
           WHEN c.doubt = 'settled' AND c.key_number = 1 THEN 'S'
@@ -249,6 +253,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
             "call_begin",
             "call_files_changed",
             "call_prevent",
+            "call_settings_changed",
             "inbox_read_old_error",
             // These only add doubt.
             "call_doubt",
@@ -266,5 +271,19 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
             jdbc.queryForObject(
                 "SELECT string_agg(format('| %s | `%s` |', state, array_to_string(allows, '`, `')), E'\\n' ORDER BY caution) FROM call_rule",
                 String.class));
+  }
+
+  @Test
+  @Tag("slow")
+  void theAuditTrailSaysWhichRepairHasGivenACallANewKey() throws IOException {
+    repair("call-never-made --ids=i");
+    repair("call-start-over --ids=k");
+    repair("call-resend --id=d --refusal=refusal");
+
+    assertThat(rows("audit", "action", "operation"))
+        .containsExactly(
+            "call_never_made call-resend",
+            "call_never_made call-start-over",
+            "call_never_made call-never-made");
   }
 }

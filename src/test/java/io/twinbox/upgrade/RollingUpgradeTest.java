@@ -37,7 +37,7 @@ import org.springframework.util.FileSystemUtils;
  */
 class RollingUpgradeTest extends TwinboxTest {
 
-  private static final String LAST_RELEASE = "09c7eec";
+  private static final String LAST_RELEASE = "847d666";
 
   /** How many invoices are under way. */
   private static final int BACKLOG = 200;
@@ -147,7 +147,7 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", LAST_RELEASE})
+  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", "09c7eec", LAST_RELEASE})
   @Tag("long")
   void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
       throws Exception {
@@ -155,7 +155,7 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void aScheduledEventWaitsForANewDispatchAndAnOldConsumerTakesIt() throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
@@ -270,6 +270,34 @@ class RollingUpgradeTest extends TwinboxTest {
       eventually().until(() -> count("effect") == 1);
       assertThat(provider.requests().stream().map(r -> r.key() + " " + r.body()).distinct())
           .containsExactly("old {\"total\":null}", "new {\"total\":7}");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void openCallsOfTheLastReleaseGoOnAfterAnUpgradeButNotAfterAFailover() throws Exception {
+    useEmptyDatabase("rolling_settings");
+    jdbc.execute("CREATE TABLE effect (what text)");
+    createTopicAndSubscription();
+    topicFile("call.camel.yaml", "- from: {uri: 'direct:call', steps: [to: '{{provider.url}}']}");
+    String replay = "SELECT inbox_replay(array_agg(id), 'test') FROM inbox_message WHERE key = ?";
+    try (LocalProvider provider = new LocalProvider(0)) {
+      provider.answerWith(request -> new Answer(504, "", Map.of("Retry-After", "3600")));
+      Process released = released(jar(LAST_RELEASE), Map.of("PROVIDER_URL", provider.url()));
+      leaveCallOpen("upgraded", provider);
+      leaveCallOpen("failed-over", provider);
+      ConfigurableApplicationContext current = start("consume", "provider.url=" + provider.url());
+      stop(released);
+      provider.answerWith(request -> new Answer(200, "paid"));
+
+      jdbc.queryForList(replay, "upgraded");
+      eventually().until(() -> count("effect") == 1);
+      stop(current);
+      start("consume", "provider.url=" + provider.url() + "/standby");
+      jdbc.queryForList(replay, "failed-over");
+
+      eventually().until(() -> count("inbox_call WHERE state = 'unknown, settings changed'") == 1);
+      assertThat(provider.requests()).hasSize(3);
     }
   }
 

@@ -26,8 +26,9 @@ import org.springframework.stereotype.Component;
  * call.camel.yaml}.
  *
  * <p>The service recognises a repeated request by its idempotency key. So a call whose outcome is
- * unknown can be repeated, but only by the same route, and while the service remembers the key. If
- * the service knows no keys, the call is made at most once, and an operator decides about the rest.
+ * unknown can be repeated, but only by the same route with the same settings, and while the service
+ * remembers the key. If the service knows no keys, the call is made at most once, and an operator
+ * decides about the rest.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -42,12 +43,15 @@ public class IdempotentCaller {
   private static final String FINISH_BY_HAND =
       "Look at the service, make the missing requests by hand, and run call-answer";
 
+  private static final String SETTINGS_CHANGED =
+      "The call's outcome is unknown, and one of its settings (%s) has changed since, so a repeat might reach another account. The command failures shows the repairs";
   private static final String NOT_REPEATED =
       "The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the"
           + " service, then run call-answer or call-never-made";
 
   private final RequestRunner route;
   private final OpenCalls openCalls;
+  private final SettingsVersion settings;
   private final boolean atMostOnce;
   private final long repeatSeconds;
   private final Pace pace;
@@ -65,12 +69,14 @@ public class IdempotentCaller {
   IdempotentCaller(
       RequestRunner route,
       OpenCalls openCalls,
+      SettingsVersion settings,
       TwinboxProperties properties,
       CallProperties calls) {
     this.atMostOnce = calls.atMostOnce();
     this.repeatSeconds = calls.repeatCall().toSeconds();
     this.pace = new Pace(Clock.systemUTC(), atMostOnce);
     this.route = route;
+    this.settings = settings;
     this.openCalls = openCalls;
     this.hasRoute = Folders.hasCall(properties.topicDir());
   }
@@ -120,7 +126,10 @@ public class IdempotentCaller {
       Consumer<Message> request,
       Lookups.Database tables) {
     RouteVersion version = routeVersion;
-    Known known = event.key() == null || version == null ? null : openCalls.begin(event, version);
+    Known known =
+        event.key() == null || version == null
+            ? null
+            : openCalls.begin(event, version, settings.hash());
     if (known != null) {
       outcome.began = known.began();
       // An operator may have corrected the response.
@@ -136,22 +145,32 @@ public class IdempotentCaller {
     } else if (known.forgotten() && known.atMostOnce()) {
       throw notRepeated(known);
     } else if (known.forgotten() || known.routeChanged()) {
-      throw new RetryException(
-          Retry.NEVER,
-          "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s"
-              .formatted(
-                  known.key(),
-                  known.firstMade(),
-                  known.forgotten()
-                      ? "the service may have forgotten the key"
-                      : "call.camel.yaml or Twinbox has changed since, or a file or jar that the call uses, so a repeat may have another key",
-                  known.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
+      throw unsafeToRepeat(known);
+    } else if (known.settingsChanged()) {
+      outcome.notCarriedOut = true;
+      throw new RetryException(Retry.NEVER, SETTINGS_CHANGED.formatted(settings.names()));
     } else {
       Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
       RequestSequence call =
           new RequestSequence(known.key(), known.maybeBusy(), atMostOnce, sameRows);
       request(event, permit, call, known.partlyDone(), outcome, request);
     }
+  }
+
+  private static RetryException unsafeToRepeat(Known known) {
+    return new RetryException(
+        Retry.NEVER,
+        "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s%s"
+            .formatted(
+                known.key(),
+                known.firstMade(),
+                known.forgotten()
+                    ? "the service may have forgotten the key"
+                    : "call.camel.yaml or Twinbox has changed since, or a file or jar that the call uses, so a repeat may have another key",
+                known.settingsChanged()
+                    ? "Its settings have changed too, so it may be in an account that you used before. "
+                    : "",
+                known.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
   }
 
   private static RetryException notRepeated(Known known) {

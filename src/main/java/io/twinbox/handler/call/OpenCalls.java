@@ -48,6 +48,7 @@ class OpenCalls {
    * @param firstMade the time of the first attempt whose outcome is unknown
    * @param forgotten whether the service may have forgotten that attempt's key, or never knew it
    * @param routeChanged whether another version of the route made that attempt
+   * @param settingsChanged whether that attempt may have gone to another service or account
    * @param maybeBusy whether the service may still be processing an earlier attempt
    * @param began identifies this attempt
    * @param waived whether the event is history, for which no call is made
@@ -63,6 +64,7 @@ class OpenCalls {
       String firstMade,
       boolean forgotten,
       boolean routeChanged,
+      boolean settingsChanged,
       boolean maybeBusy,
       Timestamp began,
       boolean waived,
@@ -73,7 +75,7 @@ class OpenCalls {
       String doubt) {}
 
   /** Records that a message's call begins. Returns null if the message has nothing to call. */
-  Known begin(Event event, RouteVersion routeVersion) {
+  Known begin(Event event, RouteVersion routeVersion, String settingsVersion) {
     return jdbc.sql(begin)
         .param("consumer", consumer)
         .param("key", event.key())
@@ -81,6 +83,7 @@ class OpenCalls {
         .param("stored", event.stored())
         .param("routeVersion", routeVersion.hash())
         .param("filesVersion", routeVersion.files(), Types.VARCHAR)
+        .param("settingsVersion", settingsVersion)
         .param("oneSuffix", routeVersion.oneSuffix())
         .param("obeysHold", obeysHold)
         .param("repeatSeconds", repeatSeconds)
@@ -92,6 +95,7 @@ class OpenCalls {
                     row.getString("first_made"),
                     row.getBoolean("forgotten"),
                     row.getBoolean("route_changed"),
+                    row.getBoolean("settings_changed"),
                     row.getBoolean("maybe_busy"),
                     row.getTimestamp("began"),
                     row.getBoolean("waived"),

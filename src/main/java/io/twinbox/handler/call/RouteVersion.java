@@ -45,13 +45,18 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
    * @param routes call.camel.yaml, and then the further files
    */
   static RouteVersion of(List<RouteSource> routes, List<Path> files) {
-    List<String> steps = routes.stream().map(file -> String.valueOf(steps(file.yaml()))).toList();
+    List<String> steps = routes.stream().map(RouteVersion::stepsOf).toList();
     List<String> others =
         Stream.concat(steps.stream().skip(1), files.stream().map(RouteVersion::content)).toList();
     return new RouteVersion(
         hash(steps.get(0)),
         steps.get(0).split("(?i)name=" + IdempotencyKeys.HEADER).length <= 2,
         others.isEmpty() ? null : hash(others.toString()));
+  }
+
+  /** Returns a file's routes as text, without comments and descriptions. */
+  static String stepsOf(RouteSource file) {
+    return String.valueOf(steps(file.yaml()));
   }
 
   private static String hash(String text) {

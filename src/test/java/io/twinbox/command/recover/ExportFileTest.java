@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.testing.Manual;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,5 +121,24 @@ class ExportFileTest {
       }
       assertThat(read(file.toString(), UTF_8)).as("seed %d", seed).isEqualTo(calls);
     }
+  }
+
+  @Test
+  void theManualsScriptStartsItsExportOnTimeInSummer() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0,
+        "jq is not installed");
+    String since =
+        Manual.block("restore", "Find a call at Stripe", "bash")
+            .lines()
+            .filter(line -> line.startsWith("since="))
+            .findAny()
+            .orElseThrow();
+    Instant start = Instant.parse("2026-07-01T08:00:00Z");
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-c", since + "; echo $since", "export.sh", start.toString());
+    shell.environment().put("TZ", "Europe/Berlin");
+
+    assertThat(shell.start().getInputStream()).hasContent(Long.toString(start.getEpochSecond()));
   }
 }

@@ -86,7 +86,7 @@ class OpenCallsTest extends TwinboxTest {
 
   private Known begin(String key) {
     return table.begin(
-        new Event(key, null, true, null, null), new RouteVersion("route", true, null));
+        new Event(key, null, true, null, null), new RouteVersion("route", true, null), "settings");
   }
 
   /** Ends an attempt that has failed, as the route dead-letter does. */
@@ -332,7 +332,7 @@ class OpenCallsTest extends TwinboxTest {
 
   private Known begin(String key, String files) {
     return table.begin(
-        new Event(key, null, true, null, null), new RouteVersion("route", true, files));
+        new Event(key, null, true, null, null), new RouteVersion("route", true, files), "settings");
   }
 
   private void keep(Known attempt, String rows) {
@@ -372,14 +372,16 @@ class OpenCallsTest extends TwinboxTest {
             table
                 .begin(
                     new Event("unknown", null, true, null, null),
-                    new RouteVersion("edited", false, null))
+                    new RouteVersion("edited", false, null),
+                    "settings")
                 .routeChanged())
         .isTrue();
     assertThat(
             table
                 .begin(
                     new Event("refused", null, true, null, null),
-                    new RouteVersion("edited", false, null))
+                    new RouteVersion("edited", false, null),
+                    "settings")
                 .routeChanged())
         .isFalse();
     assertThat(begin("unknown").routeChanged()).as("after a rollback").isFalse();
@@ -395,7 +397,9 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(begin("東京-1").routeChanged()).isTrue();
     assertThat(begin("spaced ").routeChanged()).isTrue();
     Event event = new Event("suffixes", null, true, null, null);
-    assertThat(table.begin(event, new RouteVersion("route", false, null)).routeChanged()).isTrue();
+    assertThat(
+            table.begin(event, new RouteVersion("route", false, null), "settings").routeChanged())
+        .isTrue();
   }
 
   @Test
@@ -405,7 +409,8 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(
             table.begin(
                 new Event("stored", null, false, null, null),
-                new RouteVersion("route", true, null)))
+                new RouteVersion("route", true, null),
+                "settings"))
         .isNull();
   }
 

@@ -1,0 +1,98 @@
+package io.twinbox.handler.call;
+
+import io.twinbox.config.SettingNames;
+import io.twinbox.handler.ConsumerFolder;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+
+/** Finds the settings that a call reads. Any of them may select the service or the account. */
+final class CallSettings {
+  /** Matches a setting's name, and the start of an expression that completes the name. */
+  private static final Pattern USE =
+      Pattern.compile(
+          "(?:(?<!\\\\)\\{\\{[?!]*(?:env:|sys:)?|\\{(?:properties(?:Exist)?|sysenv|env|sys)[.:]!?)([\\w.-]+)(?=(\\{\\{|\\$\\{)?)");
+
+  private static final Pattern SSL_BUNDLE = Pattern.compile("sslBundle=([\\w.-]+)");
+
+  /** These differ between the processes of one consumer. */
+  private static final Pattern IGNORED = Pattern.compile("twinbox\\..*|(?i:HOSTNAME|POD.NAME)");
+
+  private final CamelContext camel;
+  private final ConfigurableEnvironment environment;
+  private final SortedMap<String, String> values = new TreeMap<>();
+
+  private CallSettings(CamelContext camel, ConfigurableEnvironment environment) {
+    this.camel = camel;
+    this.environment = environment;
+  }
+
+  /** Returns the values by the names of their environment variables, wherever they are set. */
+  static SortedMap<String, String> of(ConsumerFolder folder, ConfigurableEnvironment environment) {
+    CallSettings settings = new CallSettings(folder.camel(), environment);
+    folder.callRoutes().forEach(file -> settings.addFrom(RouteVersion.stepsOf(file)));
+    folder.otherCallTexts().forEach(settings::addFrom);
+    return settings.values;
+  }
+
+  private void addFrom(String text) {
+    for (MatchResult use : USE.matcher(text).results().toList()) {
+      (use.group(2) == null ? List.of(use.group(1)) : namesBeginningWith(use.group(1)))
+          .forEach(this::add);
+    }
+    SSL_BUNDLE.matcher(text).results().forEach(use -> addClientCertificate(use.group(1)));
+  }
+
+  private void add(String name) {
+    if (!IGNORED.matcher(name).matches()) {
+      camel
+          .getPropertiesComponent()
+          .resolveProperty(name)
+          .ifPresent(value -> values.put(SettingNames.variable(name), value));
+    }
+  }
+
+  private List<String> namesBeginningWith(String prefix) {
+    return environment.getPropertySources().stream()
+        .flatMap(
+            source ->
+                source instanceof EnumerablePropertySource<?> known
+                    ? Stream.of(known.getPropertyNames())
+                    : Stream.empty())
+        .filter(name -> SettingNames.variable(name).startsWith(SettingNames.variable(prefix)))
+        .toList();
+  }
+
+  private void addClientCertificate(String bundle) {
+    SslBundles bundles = camel.getRegistry().findSingleByType(SslBundles.class);
+    if (bundles == null || !bundles.getBundleNames().contains(bundle)) {
+      return;
+    }
+    KeyStore keys = bundles.getBundle(bundle).getStores().getKeyStore();
+    try {
+      for (String alias : keys == null ? List.<String>of() : Collections.list(keys.aliases())) {
+        Certificate certificate = keys.getCertificate(alias);
+        if (certificate != null) {
+          values.merge(
+              "sslBundle=" + bundle,
+              HexFormat.of().formatHex(certificate.getEncoded()),
+              String::concat);
+        }
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("The SSL bundle %s cannot be read".formatted(bundle), e);
+    }
+  }
+}
