@@ -16,6 +16,24 @@ split AS MATERIALIZED (
     WHERE substr(sent_key, n + 1, 1) !~ '[[:alnum:]]' AND inbox_knows(:consumer, candidate)
     ORDER BY n DESC
     LIMIT 1) AS message (key, rest) ON true
+),
+-- A file that is written by hand has keys without a suffix. This has a row if such keys may mean something else.
+ambiguous AS MATERIALIZED (
+  -- A message also has a row with a suffix, so the one without is a first request, or another consumer's.
+  (SELECT key FROM split WHERE suffix = 'none' INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign))
+  UNION ALL
+  -- Another consumer of these events may send its keys without a suffix.
+  SELECT consumer
+  FROM transactional_inbox_consumer
+  WHERE consumer <> :consumer AND repeat_call > '0' AND (key_suffix <> '' AND key_suffix_route = route_version) IS NOT TRUE
+    AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by = consumer AND value = :topic)
+         OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
+  UNION ALL
+  -- This consumer sends a suffix, and the file lists older calls without one, as of a consumer in another database.
+  SELECT key
+  FROM split, own
+  WHERE suffix = 'none'
+    AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) < (SELECT call_doubt_start(:consumer))
 )
 SELECT *,
        CASE
@@ -24,9 +42,7 @@ SELECT *,
          WHEN key IS NULL THEN CASE WHEN EXISTS (SELECT FROM unnest(CAST(:foreign AS text[])) AS f WHERE right(sent_key, length(f)) = f AND f NOT IN (TABLE own))
                                     THEN 'foreign' ELSE 'unknown' END
          WHEN EXISTS (SELECT FROM unnest(CAST(:suffixes AS text[])) AS s WHERE suffix = s OR s LIKE '%*' AND starts_with(suffix, left(s, -1))) THEN 'complete'
-         -- If a message also has a row with a suffix, rows without one are a first request, or another consumer's.
-         WHEN suffix = 'none' AND NOT EXISTS (SELECT key FROM split WHERE suffix = 'none'
-                                              INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign)) THEN 'complete'
+         WHEN suffix = 'none' AND NOT EXISTS (TABLE ambiguous) THEN 'complete'
          ELSE 'undecided'
        END AS kind
 FROM split

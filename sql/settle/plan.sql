@@ -17,6 +17,7 @@ proof AS MATERIALIZED (
 )
 SELECT m.id, record.response,
        CASE
+         WHEN c.answer IS NOT NULL THEN 'replace'
          WHEN complete = 1 THEN 'answer'
          WHEN complete > 1 THEN 'several rows'
          WHEN complete = 0 THEN 'other suffix'
@@ -24,12 +25,18 @@ SELECT m.id, record.response,
          WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
          WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
          WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
+         -- An old call proves only that the file covers the old account.
+         WHEN :others = 'make' AND CAST(:since AS timestamptz) IS NULL AND (SELECT call_settings_advice(:consumer)) IS NOT NULL THEN 'two accounts'
          WHEN c.waived THEN 'waive'
          ELSE :others
        END AS outcome
 FROM inbox_call AS m
-CROSS JOIN LATERAL (SELECT doubt, waived FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c
+CROSS JOIN LATERAL (SELECT doubt, waived, answer FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c
 LEFT JOIN record USING (key)
 WHERE m.consumer = :consumer
-  AND (is_in_doubt OR state = 'in flight' AND c.doubt <> 'settled')
+  AND (is_in_doubt
+       OR state = 'in flight' AND c.doubt <> 'settled'
+       -- An earlier file has given the call a response on which the handler fails.
+       OR c.doubt <> 'settled' AND complete = 1 AND c.answer <> record.response
+          AND (SELECT NOT replay AND state IN ('dead', 'retrying') FROM inbox_message WHERE id = m.id))
   AND (CAST(:ids AS text) IS NULL OR m.id IN (SELECT id FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)))

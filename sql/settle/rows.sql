@@ -3,6 +3,7 @@ SELECT count(*) AS count,
        format(CASE kind
                 WHEN 'complete' THEN 'show a complete call of this consumer. Suffixes: %1$s'
                 WHEN 'foreign' THEN 'belong to other consumers, and are ignored'
+                WHEN 'later' THEN 'belong to events that are still scheduled or unpublished. Keep the file, to settle their calls when they arrive'
                 WHEN 'undecided' THEN 'may be only a part of a call, or belong to another consumer. Suffixes: %1$s'
                 ELSE 'have a key that this consumer does not know. Lines: %2$s'
               END,

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an export proves. The message "first" was applied a day before the backup. */
 class CallSettleCommandTest extends HeldDatabaseTestBase {
@@ -151,6 +154,100 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
     assertThat(calls()).containsExactly("a recent");
 
     assertThat(run(err.toString().replaceFirst("(?s).*\\.jar ", "").strip().split(" "))).isZero();
+    assertThat(calls()).containsExactly("a settled");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void keysWithoutASuffixProveNothingIfTheyCanBeAnotherConsumers(boolean isInThisDatabase)
+      throws IOException {
+    Object[] keys = {emit("placed"), emit("refunded"), emit("by hand")};
+    repair("restore");
+    jdbc.execute(
+        "UPDATE transactional_inbox_consumer SET key_suffix = '/refund', key_suffix_route = 'r', route_version = 'r'");
+    assertThat(settle("--others=keep", keys[2] + ",re_0")).isZero();
+    if (isInThisDatabase) {
+      consumer("payments", TOPIC);
+      jdbc.execute("UPDATE transactional_inbox_consumer SET repeat_call = '23 hours'");
+    }
+    String file =
+        (isInThisDatabase ? "" : "first,ch_0\n") + "%s,ch_1\n%s/refund,re_1\n".formatted(keys);
+
+    assertThat(settle("--others=make", file)).isOne();
+    assertThat(out.toString()).contains("--foreign=none");
+    assertThat(calls()).containsExactly("placed recent", "refunded re_1", "by hand re_0");
+
+    assertThat(settle("--others=make --foreign=none --complete-since=2020-01-01", file)).isZero();
+    assertThat(calls()).contains("placed settled");
+  }
+
+  @Test
+  @Tag("slow")
+  void aDryRunAsksToCountTheRowsOfAFileThatEndsBeforeTheHoldDid() throws IOException {
+    String settled = emit("on the first page");
+    emit("on the second page");
+    repair("restore");
+    String page = "first,0\n" + settled + ",1\n";
+    settle("--others=keep", page);
+    jdbc.update(
+        "INSERT INTO transactional_inbox VALUES ('charges', ?), ('charges', 'since')", settled);
+    String[] dryRun = {"call-settle", "--others=make", "--made=" + topicDir.resolve("export.csv")};
+
+    run(dryRun);
+    assertThat(err.toString()).contains("first page", "rows (2)");
+
+    topicFile("export.csv", page + "since,2");
+    assertThat(run(dryRun)).isZero();
+    assertThat(err.toString()).doesNotContain("first page");
+  }
+
+  @Test
+  @Tag("slow")
+  void theRowOfAnEventThatWillArriveInDoubtBlocksNoOtherCall() throws IOException {
+    String schedule =
+        "SELECT outbox_schedule('orders', 'x', event_key => ?, due_at => now() + interval '1 day')";
+    String scheduled = jdbc.queryForObject(schedule, String.class, "during the hold");
+    emit("a");
+    repair("restore");
+    String unpublished =
+        jdbc.queryForObject("SELECT outbox_put('orders', 'x', outbox_doubt(now()))", String.class);
+    String looksNew = jdbc.queryForObject(schedule, String.class, "after the hold");
+    String file = "first,0\n%s/charge,1\n%s,2\n".formatted(scheduled, unpublished);
+
+    assertThat(settle("--others=make", file + looksNew + ",3")).isOne();
+    assertThat(settle("--others=make", file)).as("%s%s", out, err).isZero();
+    assertThat(calls()).containsExactly("a settled");
+  }
+
+  @Test
+  @Tag("slow")
+  void theRightFileReplacesTheResponseOfADeadLetter() throws IOException {
+    String key = emit("a");
+    repair("restore");
+    settle("--others=keep", key + ",wrong column");
+    jdbc.execute("UPDATE transactional_inbox_dead_letter SET replay = false, attempts = 10");
+
+    settle("--others=make-all", "first,paid");
+    assertThat(calls()).containsExactly("a wrong column");
+
+    assertThat(settle("--others=keep", key + ",paid")).isZero();
+    assertThat(calls()).containsExactly("a paid");
+    assertThat(count("inbox_message WHERE replay")).isOne();
+  }
+
+  @Test
+  @Tag("slow")
+  void afterAFailoverTheOldServicesExportIsNotEnough() throws IOException {
+    emit("a");
+    jdbc.execute("UPDATE transactional_inbox_consumer SET settings_changed_at = now()");
+    repair("restore");
+
+    assertThat(settle("--others=make", "first,paid")).isOne();
+    assertThat(out.toString()).contains("--complete-since");
+    assertThat(calls()).containsExactly("a old");
+
+    assertThat(settle("--others=make --complete-since=2020-01-01", "first,paid")).isZero();
     assertThat(calls()).containsExactly("a settled");
   }
 }

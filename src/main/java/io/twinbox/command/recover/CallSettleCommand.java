@@ -43,6 +43,9 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
 
+  /** Limits the memory. Further keys stay unknown, and then no call is made. */
+  private static final int MAX_UNKNOWN_KEYS = 200_000;
+
   private final Environment environment;
 
   @Spec private CommandSpec spec;
@@ -82,7 +85,7 @@ public final class CallSettleCommand implements Callable<Integer> {
       names = "--complete-since",
       paramLabel = "TIME",
       description =
-          "Confirms that the export has every call since this time. --others=make needs this if the export has no call that is older than the calls in doubt")
+          "Confirms that the export has every call since this time. --others=make needs this if the export has no call that is older than the calls in doubt, or if the call's settings have changed")
   private Instant completeSince;
 
   @Option(
@@ -139,8 +142,10 @@ public final class CallSettleCommand implements Callable<Integer> {
         throw new IllegalArgumentException(
             "Standard input has no rows. kubectl exec forwards standard input only with -i. If the export really is empty, use --made=/dev/null.");
       }
+      markEventsStillToCome(jdbc, databases, parameters);
       List<Map<String, Object>> rows = jdbc.queryForList(statement("rows"), parameters);
       jdbc.update(statement("plan"), parameters);
+      List<String> warnings = jdbc.queryForList(statement("first-page"), parameters, String.class);
       List<Map<String, Object>> outcomes = jdbc.queryForList(statement("settle"), parameters);
       if (commit.isConfirmed()) {
         inbox.commit();
@@ -153,9 +158,33 @@ public final class CallSettleCommand implements Callable<Integer> {
               + " This covers only the consumer %s. The command doubts covers all consumers."
                   .formatted(consumer));
       if (!commit.isConfirmed() && !outcomes.isEmpty()) {
+        warnings.forEach(spec.commandLine().getErr()::println);
         printNextStep(consumer, outcomes);
       }
       return outcomes.stream().anyMatch(row -> (Boolean) row.get("needs_more")) ? 1 : 0;
+    }
+  }
+
+  /** A row whose event has not reached the consumer yet does not mean that the file is wrong. */
+  private static void markEventsStillToCome(
+      NamedParameterJdbcTemplate inbox, Databases databases, MapSqlParameterSource parameters) {
+    List<String> unknown =
+        inbox.queryForList(
+            "SELECT sent_key FROM made WHERE kind = 'unknown' LIMIT :most",
+            Map.of("most", MAX_UNKNOWN_KEYS),
+            String.class);
+    if (unknown.isEmpty()) {
+      return;
+    }
+    parameters.addValue("unknown", unknown.toArray(String[]::new));
+    for (NamedParameterJdbcTemplate outbox :
+        databases.hasSeparateInbox()
+            ? List.of(inbox, new NamedParameterJdbcTemplate(databases.primary()))
+            : List.of(inbox)) {
+      List<String> keys = outbox.queryForList(statement("still-to-come"), parameters, String.class);
+      inbox.update(
+          "UPDATE made SET kind = 'later' WHERE sent_key IN (SELECT unnest(:keys))",
+          Map.of("keys", keys.toArray(String[]::new)));
     }
   }
 

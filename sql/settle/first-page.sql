@@ -1,0 +1,13 @@
+-- Returns a warning if calls would be made because of an export that may lack its newest rows.
+WITH after_hold AS (
+  SELECT key
+  FROM made
+  WHERE kind = 'complete'
+    AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) > inbox_doubt_until(:consumer)
+  -- A repaired message is applied after the hold, but its call may be older.
+  EXCEPT
+  SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
+)
+SELECT format('The file has no call from after the hold, so it may be only the first page of an export that lists the oldest calls first. Compare its number of rows (%s) with the number of calls that the service reports.',
+              (SELECT count(*) FROM export))
+WHERE NOT EXISTS (TABLE after_hold) AND EXISTS (SELECT FROM plan WHERE outcome IN ('make', 'make-all'))
