@@ -11,6 +11,7 @@ GRANT USAGE ON ALL SEQUENCES IN SCHEMA simulation TO operator;
 -- While it has a row, the handlers fail for odd orders. It belongs to their code, so no restore touches it.
 CREATE TABLE simulation.faulty_handler (consumer text);
 CREATE TABLE simulation.receipt_delay (delay interval);
+CREATE TABLE simulation.reminder (days int, position int);
 CREATE FUNCTION simulation.handle(its_consumer text, order_id int) RETURNS int LANGUAGE plpgsql
 AS $$
 BEGIN

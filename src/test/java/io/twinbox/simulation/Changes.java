@@ -3,6 +3,7 @@ package io.twinbox.simulation;
 import static io.twinbox.simulation.Operator.COMMIT;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.twinbox.simulation.Machines.Login;
 import io.twinbox.simulation.Model.Order;
 import io.twinbox.simulation.Model.Origin;
 import io.twinbox.simulation.Terminal.Result;
@@ -50,6 +51,20 @@ final class Changes {
   void editCall() {
     machines.editCall();
     world.story.tell(Kind.EDIT_CALL, "billing is deployed with another idempotency key.");
+  }
+
+  void changeSetting(int choice) {
+    Login old = machines.login;
+    world.tick();
+    machines.deploy(
+        Run.pick(
+            List.of(
+                new Login(old.path().isEmpty() ? "/standby" : "", old.account(), old.secret()),
+                new Login(
+                    old.path(), old.account().equals("shop") ? "holding" : "shop", old.secret()),
+                new Login(old.path(), old.account(), old.secret() + 1)),
+            choice));
+    world.story.tell(Kind.CHANGE_SETTING, "billing is deployed with %s.", machines.login);
   }
 
   void discard(int choice) {

@@ -78,7 +78,7 @@ final class Database {
 
   void empty() {
     jdbc.execute(
-        "CALL simulation.restore('empty'); DELETE FROM simulation.faulty_handler; DELETE FROM simulation.receipt_delay; SELECT setval('simulation.uuids', 1), setval('simulation.started', 1)");
+        "CALL simulation.restore('empty'); DELETE FROM simulation.faulty_handler; DELETE FROM simulation.receipt_delay; DELETE FROM simulation.reminder; SELECT setval('simulation.uuids', 1), setval('simulation.started', 1)");
   }
 
   void backUp() {

@@ -73,6 +73,7 @@ final class Failures {
           if (world.model.isDropped(consumer.name, order)) {
             operator.run(consumer, "inbox-discard --ids=" + key + COMMIT);
           } else if (advice.contains("call-settle")) {
+            world.model.checkDoubt(order);
             doubtAdvice = advice;
             inDoubt.put(key, order);
           } else if (advice.startsWith("They have had no attempt")) {
@@ -128,6 +129,10 @@ final class Failures {
         fitting.add(new Repair(consumer, command, () -> true));
       } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
         fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
+      } else if (name.equals("call-same-account") && world.services.hasSameAccount(order)) {
+        // It saves the look at the service, so the operator prefers it.
+        operator.follow(new Repair(consumer, command, () -> world.services.hasSameAccount(order)));
+        return;
       } else if (name.equals("call-answer") && done(consumer, order) > 0) {
         fitting.add(new Repair(consumer, command, () -> finishByHand(consumer, order)));
       }

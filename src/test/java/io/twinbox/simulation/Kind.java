@@ -5,6 +5,8 @@ enum Kind {
   // These say how the world is set up, wherever they stand.
   TWO_DATABASES(Use.ONCE, 1),
   TAKEOVER(Use.ONCE, 1),
+  /** The handler of a mail schedules the next one, for half a year. */
+  REMINDERS(Use.ONCE, 1),
 
   ROW(Use.ORDER, 4),
   LATE_ROW(Use.ORDER, 2),
@@ -36,6 +38,10 @@ enum Kind {
   BREAK_HANDLER(Use.SOMETIMES, 2),
   FIX_HANDLERS(Use.SOMETIMES, 1),
   EDIT_CALL(Use.SOMETIMES, 1),
+  /** Billing gets another address, another account, or a new key for the same account. */
+  CHANGE_SETTING(Use.SOMETIMES, 1),
+  /** An order's charge gets a 502, and the team reacts by changing the call or a setting. */
+  OUTAGE(Use.SOMETIMES, 1),
 
   SETTLE_FAILURES(Use.SOMETIMES, 3),
   /** What the runbook says to do when a handler is fixed. */

@@ -55,6 +55,13 @@ final class Machines implements AutoCloseable {
   private final Database second;
   private boolean callIsEdited;
 
+  /** Each path and each account has its own idempotency keys. The secret makes no difference. */
+  record Login(String path, String account, int secret) {
+    static final Login FIRST = new Login("", "shop", 1);
+  }
+
+  Login login = Login.FIRST;
+
   Machines() throws IOException, SQLException {
     DriverManager.registerDriver(switchboard);
     FileSystemUtils.copyRecursively(TOPICS, topics);
@@ -66,6 +73,7 @@ final class Machines implements AutoCloseable {
     http.start();
     String host = "127.0.0.1:" + http.getAddress().getPort();
     environment.put("provider.url", "http://" + host);
+    environment.put("provider.key", "shop 1");
     // No pod has a client that would use it.
     environment.put("pubsub.emulator.host", host);
     environment.put("bigquery.emulator.host", bigQuery.url());
@@ -97,6 +105,9 @@ final class Machines implements AutoCloseable {
     bigQuery.createTable("shop", "orders", read(TOPICS.resolve("orders/shop.orders.schema.json")));
     configureTopic("twinbox.source", "shop");
     configureTopic("twinbox.produce.from", "1970-01-01T00:00:00Z");
+    if (!login.equals(Login.FIRST)) {
+      deploy(Login.FIRST);
+    }
     if (callIsEdited) {
       editCall();
     }
@@ -132,6 +143,14 @@ final class Machines implements AutoCloseable {
         billing.folder.resolve("call.camel.yaml"),
         text -> text.replaceFirst("Key}/\\w+", callIsEdited ? "Key}/edited" : "Key}/charge"));
     billing.reload();
+  }
+
+  void deploy(Login next) {
+    login = next;
+    billing.settings.put("provider.url", environment.get("provider.url") + next.path);
+    billing.settings.put("provider.key", next.account + " " + next.secret);
+    billing.reload();
+    billing.heartbeat();
   }
 
   private static void edit(Path file, UnaryOperator<String> change) {

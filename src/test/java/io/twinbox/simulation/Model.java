@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntBiFunction;
+import java.util.stream.IntStream;
 
 /** What may become of each order. It knows nothing of Twinbox, only what the business has seen. */
 final class Model {
@@ -72,6 +73,12 @@ final class Model {
 
   static final String DROPPED = "was discarded or erased";
 
+  /**
+   * The days from each mail to the next. A reminder has the number of the mail before it + 1000.
+   */
+  static final List<Integer> REMINDER_DAYS = List.of(1, 1, 30, 60, 90, 1);
+
+  boolean hasReminders;
   final List<Order> orders = new ArrayList<>();
   private final ToIntBiFunction<Effect, Integer> count;
   private final Set<Case> excused = new HashSet<>();
@@ -145,18 +152,40 @@ final class Model {
         .anyMatch(o -> o.order == order && o.effect.consumer.equals(consumer));
   }
 
+  /** Returns the order's own number, and those of its reminders. */
+  private List<Integer> withReminders(Order order) {
+    int reminders = hasReminders && order.number <= 2 ? REMINDER_DAYS.size() : 0;
+    return IntStream.rangeClosed(0, reminders).mapToObj(i -> order.number + 1000 * i).toList();
+  }
+
+  /** The last reminder is due months after any restore. */
+  void checkDoubt(int number) {
+    if (number / 1000 == REMINDER_DAYS.size()) {
+      throw new Violation("Endless doubt", "reminder " + number);
+    }
+  }
+
+  Optional<Violation> firstMissingReminder() {
+    return orders.stream()
+        .filter(order -> isDue(Effect.MAIL_TO_SELLER, order.number))
+        .flatMap(order -> withReminders(order).stream().takeWhile(n -> !isExcused("mail", n)))
+        .filter(number -> count.applyAsInt(Effect.MAIL_TO_SELLER, number) == 0)
+        .findFirst()
+        .map(number -> new Violation("Missing reminder", "number " + number));
+  }
+
   /** Holds after every step. */
   void checkSafety() {
-    for (Order order : orders) {
+    for (int number : orders.stream().flatMap(order -> withReminders(order).stream()).toList()) {
       for (Effect effect : Effect.values()) {
-        int times = count.applyAsInt(effect, order.number);
-        String why = forbidden.get(new Outcome(effect, order.number));
+        int times = count.applyAsInt(effect, number);
+        String why = forbidden.get(new Outcome(effect, number));
         if (times > 1) {
           throw new Violation(
-              "Second " + effect, "order %d has had it %d times".formatted(order.number, times));
+              "Second " + effect, "order %d has had it %d times".formatted(number, times));
         }
         if (times == 1 && why != null) {
-          throw new Violation("Forbidden " + effect, "order %d %s".formatted(order.number, why));
+          throw new Violation("Forbidden " + effect, "order %d %s".formatted(number, why));
         }
       }
     }

@@ -15,6 +15,9 @@ final class Run {
   /** A message can need one for each repair, and holds back the next of its ordering key. */
   private static final int ROUNDS_PER_ORDER = 4;
 
+  private static final String SCHEDULED =
+      "pubsub_outbox_scheduled WHERE event_key NOT LIKE 'reminder%'";
+
   private final Machines machines;
   private final World world;
   private final Operator operator;
@@ -74,7 +77,7 @@ final class Run {
   private void take(Kind kind, int choice) {
     Pod consumer = pick(machines.consumers, choice);
     switch (kind) {
-      case TWO_DATABASES, TAKEOVER -> {}
+      case TWO_DATABASES, TAKEOVER, REMINDERS -> {}
       case ROW -> place(kind, Origin.QUERY, Duration.ZERO, choice);
       case LATE_ROW ->
           place(kind, Origin.QUERY, Duration.ofMinutes(choice / 3 % 2 == 0 ? 180 : 30), choice);
@@ -106,6 +109,20 @@ final class Run {
       case BREAK_HANDLER -> world.breakHandler(consumer);
       case FIX_HANDLERS -> world.fixHandlers();
       case EDIT_CALL -> changes.editCall();
+      case CHANGE_SETTING -> changes.changeSetting(choice);
+      case OUTAGE -> {
+        world.services.arm(
+            Model.Effect.CHARGE,
+            choice / 12 % 2 == 0 ? Kind.FAIL_AFTER_ACTING : Kind.FAIL_BEFORE_ACTING);
+        place(kind, Origin.SERVICE, Duration.ZERO, choice / 24);
+        world.flow();
+        take(choice % 4 == 3 ? Kind.EDIT_CALL : Kind.CHANGE_SETTING, choice);
+        if (choice / 72 % 2 == 0) {
+          pass(Kind.MINUTES_PASS, Duration.ofMinutes(2));
+          world.flow();
+          failures.settle(choice / 144);
+        }
+      }
       case SETTLE_FAILURES -> failures.settle(choice);
       case RECONCILE -> {
         // Only rows that are older than the lookback get a verdict.
@@ -171,10 +188,12 @@ final class Run {
     restores.finish();
     operator.resume(List.of());
     int fruitless = 0;
-    for (int round = 0; round < ROUNDS_PER_ORDER * (3 + world.model.orders.size()); round++) {
-      boolean isScheduled = operator.hasAlert("pubsub_outbox_scheduled");
-      if (operator.hasAlert(
-          "pubsub_outbox_scheduled WHERE due_at > now() + interval '20 minutes'")) {
+    int reminders = world.model.hasReminders ? 2 * Model.REMINDER_DAYS.size() : 0;
+    for (int round = 0;
+        round < ROUNDS_PER_ORDER * (3 + world.model.orders.size() + reminders);
+        round++) {
+      boolean isScheduled = operator.hasAlert(SCHEDULED);
+      if (operator.hasAlert(SCHEDULED + " AND due_at > now() + interval '20 minutes'")) {
         world.flow();
         world.pass(Duration.ofDays(3));
       }
@@ -186,11 +205,16 @@ final class Run {
       world.check();
       // Begins with the second repair that fits, because the first is the most careful one.
       boolean foundFailures = failures.settle(round + 1);
-      if (isScheduled || operator.hasAlert("pubsub_outbox_scheduled")) {
+      if (isScheduled || operator.hasAlert(SCHEDULED)) {
         continue;
       }
       if (!foundFailures && world.model.firstMissing().isEmpty()) {
-        return;
+        if (world.passUntilNextReminder()) {
+          continue;
+        }
+        if (world.model.firstMissingReminder().isEmpty()) {
+          return;
+        }
       }
       if (!foundFailures) {
         world.produce();
@@ -202,6 +226,7 @@ final class Run {
     throw world
         .model
         .firstMissing()
+        .or(world.model::firstMissingReminder)
         .orElse(new Violation("Endless failures", "no repair ends them"));
   }
 }

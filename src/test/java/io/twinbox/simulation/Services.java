@@ -2,6 +2,8 @@ package io.twinbox.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimap;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.twinbox.simulation.Model.Effect;
@@ -20,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The payment provider, which remembers an idempotency key for a day, and the mail service, which
- * knows none. No restore touches their records.
+ * The payment provider, which remembers an idempotency key for a day in each account, and the mail
+ * service, which knows none. No restore touches their records.
  */
 final class Services implements HttpHandler {
 
@@ -35,6 +37,9 @@ final class Services implements HttpHandler {
   final List<Done> done = new ArrayList<>();
   private final Map<String, Instant> keys = new HashMap<>();
   private final Map<Effect, Deque<Kind>> faults = new EnumMap<>(Effect.class);
+
+  /** The accounts that were asked to charge each order. */
+  private final Multimap<Integer, String> accounts = HashMultimap.create();
 
   /** Orders whose first mail Twinbox has seen succeed, as its second request shows. */
   final Set<Integer> confirmedMails = new HashSet<>();
@@ -56,6 +61,11 @@ final class Services implements HttpHandler {
     return (int) done.stream().filter(it -> it.effect == effect && it.order == order).count();
   }
 
+  synchronized boolean hasSameAccount(int order) {
+    Machines.Login login = world.machines.login;
+    return accounts.get(order).stream().allMatch((login.path() + login.account())::equals);
+  }
+
   synchronized void carryOut(Effect effect, int order, String key) {
     done.add(new Done(effect, order, key, world.now()));
     world.story.tell("  The provider carries out the %s for order %d.", effect, order);
@@ -64,25 +74,35 @@ final class Services implements HttpHandler {
   @Override
   public synchronized void handle(HttpExchange http) throws IOException {
     try (http) {
-      Effect effect =
-          Effect.valueOf(http.getRequestURI().getPath().substring(1).toUpperCase(Locale.ROOT));
+      String path = http.getRequestURI().getPath();
+      int slash = path.lastIndexOf('/');
+      Effect effect = Effect.valueOf(path.substring(slash + 1).toUpperCase(Locale.ROOT));
+      String account =
+          path.substring(0, slash)
+              + String.valueOf(http.getRequestHeaders().getFirst("Authorization"))
+                  .replaceFirst(" .*", "");
       int order = World.orderIn(new String(http.getRequestBody().readAllBytes(), UTF_8));
-      int status = respond(effect, order, http.getRequestHeaders().getFirst("Idempotency-Key"));
+      int status =
+          respond(effect, order, account, http.getRequestHeaders().getFirst("Idempotency-Key"));
       byte[] body = (status == 200 ? "done" : "failed").getBytes(UTF_8);
       http.sendResponseHeaders(status, body.length);
       http.getResponseBody().write(body);
     }
   }
 
-  private int respond(Effect effect, int order, String key) {
+  private int respond(Effect effect, int order, String account, String key) {
+    if (effect == Effect.CHARGE) {
+      accounts.put(order, account);
+    }
     if (effect == Effect.MAIL_TO_SELLER) {
       confirmedMails.add(order);
     }
     Kind fault = faults.get(effect).poll();
     if (fault == null || fault == Kind.FAIL_AFTER_ACTING || fault == Kind.CRASH_AFTER_REQUEST) {
       Instant forgetBefore = world.now().minus(Duration.ofDays(1));
-      if (effect != Effect.CHARGE || keys.getOrDefault(key, Instant.MIN).isBefore(forgetBefore)) {
-        keys.put(key, world.now());
+      if (effect != Effect.CHARGE
+          || keys.getOrDefault(account + key, Instant.MIN).isBefore(forgetBefore)) {
+        keys.put(account + key, world.now());
         carryOut(effect, order, key);
       }
     }

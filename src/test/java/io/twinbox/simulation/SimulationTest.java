@@ -52,7 +52,8 @@ class SimulationTest {
         .containsAll(Stream.of(Kind.values()).map(Kind::name).toList())
         .contains("balanced", "different", "not final")
         .contains("accept-name", "backfill", "outbox-replay", "outbox-republish", "pause", "resume")
-        .contains("call-answer", "call-never-made", "call-repeat", "call-settle")
+        .contains(
+            "call-answer", "call-never-made", "call-repeat", "call-same-account", "call-settle")
         .contains("inbox-discard", "inbox-history", "inbox-replay", "inbox-restore", "restore");
   }
 
@@ -162,6 +163,18 @@ class SimulationTest {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW DELAY_RECEIPTS BACK_UP EVENT FLOW MINUTES_PASS FLOW RESTORE");
+  }
+
+  @Test
+  void aChargeIsNotRepeatedAtAnotherAddressOrInAnotherAccount() {
+    assertHolds("OUTAGE");
+    assertHolds("OUTAGE:1");
+    assertHolds("EVENT FLOW BACK_UP OUTAGE EVENT FLOW RESTORE");
+  }
+
+  @Test
+  void aChainOfRemindersRepeatsNoMailAndLeavesItsDoubtBehind() {
+    assertHolds("REMINDERS BACK_UP EVENT FLOW DAYS_PASS FLOW DAYS_PASS FLOW RESTORE");
   }
 
   /** Returns how often each kind of step and repair had an effect. */

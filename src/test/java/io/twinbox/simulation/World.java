@@ -4,6 +4,7 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.simulation.Model.Effect;
 import io.twinbox.simulation.Model.Order;
 import io.twinbox.simulation.Model.Origin;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,6 +51,13 @@ final class World {
     }
     if (kinds.contains(Kind.TAKEOVER)) {
       takeOverFromOldSystem();
+    }
+    if (kinds.contains(Kind.REMINDERS)) {
+      story.tell(Kind.REMINDERS, "Each mail of the first two orders schedules a reminder.");
+      model.hasReminders = true;
+      machines.inbox.jdbc.update(
+          "INSERT INTO simulation.reminder SELECT * FROM unnest(ARRAY%s) WITH ORDINALITY"
+              .formatted(Model.REMINDER_DAYS));
     }
     endFaults();
     machines.orders.start();
@@ -258,6 +266,17 @@ final class World {
             }
           }
         };
+  }
+
+  /** Returns whether a reminder was scheduled. */
+  boolean passUntilNextReminder() {
+    Timestamp due =
+        machines.inbox.jdbc.queryForObject(
+            "SELECT min(greatest(due_at, now())) FROM pubsub_outbox_scheduled", Timestamp.class);
+    if (due != null) {
+      pass(Duration.between(now, due.toInstant()));
+    }
+    return due != null;
   }
 
   void delayReceipts() {

@@ -3,4 +3,5 @@
       uri: direct:call
       steps:
         - setHeader: {name: Idempotency-Key, simple: "${header.Idempotency-Key}/charge"}
+        - setHeader: {name: Authorization, simple: "${properties:provider.key}"}
         - to: "{{provider.url}}/charge"

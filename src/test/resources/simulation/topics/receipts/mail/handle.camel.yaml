@@ -4,4 +4,4 @@
       steps:
         - unmarshal:
             json: {}
-        - to: "sql:SELECT simulation.handle('mail', :#order)"
+        - to: "sql:file:{{twinbox.topic-dir}}/remind.sql"
