@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** What {@code init --query} of 0.5.0 to 0.7.0 wrote, and the objects that it rendered then. */
+/** What {@code init --query} of 0.5.0 to 0.8.0 wrote, and the objects that it rendered then. */
 @Tag("slow")
 class ReleasedProjectTest {
 
@@ -31,7 +31,7 @@ class ReleasedProjectTest {
   @TempDir private Path project;
 
   @ParameterizedTest
-  @ValueSource(strings = {"55a1fdc", "727d1fb", "09c7eec"})
+  @ValueSource(strings = {"55a1fdc", "727d1fb", "09c7eec", "847d666"})
   void aProjectPassesAndKeepsItsObjectsAfterAnUpdate(String version) throws IOException {
     FileSystemUtils.copyRecursively(RELEASED.resolve(version + "-project"), project);
     // Stands for the copy of Twinbox's manifests, which update replaces.

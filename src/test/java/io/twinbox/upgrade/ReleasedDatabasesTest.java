@@ -91,7 +91,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "f522c4a, SELECT id FROM inbox_dead, 2",
     "55a1fdc, SELECT id FROM inbox_dead, 3",
     "727d1fb, SELECT id FROM inbox_dead, 4",
-    "09c7eec, SELECT id FROM inbox_dead, 5"
+    "09c7eec, SELECT id FROM inbox_dead, 5",
+    "847d666, SELECT id FROM inbox_dead, 6"
   })
   void nothingIsLostPublishedAgainOrAppliedAgain(String version, String deadLetters, int behindDead)
       throws Exception {
@@ -258,9 +259,13 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(count("inbox_dead WHERE consumer = 'billing'")).isOne();
   }
 
-  @Test
-  void callsThatAnEarlierVersionHasLeftInDoubtCanBeSettled() throws Exception {
-    restore("09c7eec");
+  @ParameterizedTest
+  @CsvSource({"09c7eec, dues", "847d666, royalties"})
+  void callsThatAnEarlierVersionHasLeftInDoubtCanBeSettled(String version, String topic)
+      throws Exception {
+    restore(version);
+    String consumer = topic + "-billing";
+    String calls = "inbox_call WHERE consumer = '%s'".formatted(consumer);
     createTopicAndSubscription(true);
     topicFile(
         "export.csv",
@@ -269,9 +274,9 @@ class ReleasedDatabasesTest extends TwinboxTest {
       var pod =
           start(
               "consume",
-              "topic.name=dues",
+              "topic.name=" + topic,
               "twinbox.topic-dir=src/test/resources/released/0571087-charges",
-              "twinbox.consumer=dues-billing",
+              "twinbox.consumer=" + consumer,
               "twinbox.consume.key=payload.event_id",
               "provider.url=" + provider.url(),
               "provider.key=secret");
@@ -279,17 +284,17 @@ class ReleasedDatabasesTest extends TwinboxTest {
       for (String options :
           List.of(
               "--others=make", "--others=make --complete-since=2026-12-30", "--others=make-all")) {
-        jdbc.execute("SELECT inbox_replay('dues-billing', 'test', NULL)");
+        jdbc.queryForList("SELECT inbox_replay(?, 'test', NULL)", consumer);
         Commands.line(pod.getEnvironment(), arguments -> {}, null)
             .execute(
                 "call-settle --reason=test --yes %s --made=%s"
                     .formatted(options, topicDir.resolve("export.csv"))
                     .split(" "));
-        left.add(count("inbox_call WHERE is_in_doubt"));
+        left.add(count(calls + " AND is_in_doubt"));
       }
 
       assertThat(left).containsExactly(3L, 1L, 0L);
-      eventually().until(() -> count("inbox_call WHERE consumer = 'dues-billing'") == 0);
+      eventually().until(() -> count(calls) == 0);
       assertThat(provider.requests())
           .extracting(LocalProvider.Request::key)
           .containsExactlyInAnyOrder("refused-dead", "held-back", "due");
