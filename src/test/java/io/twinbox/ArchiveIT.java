@@ -8,6 +8,7 @@ import io.twinbox.testing.Pom;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +122,14 @@ class ArchiveIT {
         JAVA_HOME=old twinbox
         """))
         .contains("is version 1.8.0");
+  }
+
+  @Test
+  void anArgumentArrivesAsTypedWithoutAUtf8Locale() throws IOException {
+    for (String locale : List.of("LC_ALL=C", "LANG=C.UTF-8 LC_TIME=xx_XX")) {
+      assertThat(run(2, locale + " twinbox $'M\\303\\274ller/2'"))
+          .contains("Unknown command Müller/2");
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.twinbox.database.SqlResources;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -89,7 +90,9 @@ final class Progress {
       needsHeadings = false;
     }
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started);
-    print("%,d".formatted(seconds), columns.stream().map(count -> "%,d".formatted(count)).toList());
+    print(
+        String.format(Locale.ROOT, "%,d", seconds),
+        columns.stream().map(count -> String.format(Locale.ROOT, "%,d", count)).toList());
     printed = columns;
   }
 

@@ -1,5 +1,8 @@
 package io.twinbox.command;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Help;
 import io.twinbox.command.cli.Input;
@@ -19,9 +22,12 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.errors.UnreachableException;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -69,7 +75,7 @@ public final class Commands {
   /** Whether the arguments name a command. Settings alone, such as {@code --a.b=c}, do not. */
   public static boolean isFor(String... arguments) {
     return Stream.of(arguments)
-        .dropWhile(argument -> argument.matches("--(topic|consumer)=.*"))
+        .dropWhile(argument -> argument.matches("--(topic|consumer|source)=.*"))
         .findFirst()
         .map(argument -> !argument.matches("--[^=]+=.*"))
         .orElse(arguments.length > 0 && Shell.LAUNCHER != null);
@@ -91,7 +97,13 @@ public final class Commands {
     logging.initialize(new LoggingInitializationContext(environment), null, null);
     logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.OFF);
     try {
-      return line(environment, application, local).execute(arguments);
+      CommandLine line = line(environment, application, local);
+      // Without a locale, Java 17 would print a question mark for each letter that ASCII lacks.
+      if (Charset.defaultCharset().equals(US_ASCII)) {
+        line.setOut(new PrintWriter(System.out, true, UTF_8));
+        line.setErr(new PrintWriter(System.err, true, UTF_8));
+      }
+      return line.execute(arguments);
     } catch (IllegalArgumentException e) {
       // The topic has an invalid operation.
       System.err.println(e.getMessage());
@@ -134,6 +146,7 @@ public final class Commands {
     for (CommandLine command : line.getSubcommands().values()) {
       command.getCommandSpec().preprocessor(Input::useKnownOptions);
     }
+    line.getCommandSpec().preprocessor(Input::requireDecoded);
     Help.addTo(line);
     SelectedRun selected =
         new SelectedRun(line, environment, run, settings -> line(settings, application, local));
@@ -183,6 +196,11 @@ public final class Commands {
         parsed.commandSpec().commandLine().getErr().println(e.getMessage());
         return FAILED;
       }
+    }
+    // Numbers are printed in one notation. A route keeps its locale, because its dates may use it.
+    if (parsed.hasSubcommand()
+        && !parsed.subcommand().commandSpec().name().matches("rehearse|run|test")) {
+      Locale.setDefault(Locale.Category.FORMAT, Locale.US);
     }
     return new RunLast().execute(parsed);
   }

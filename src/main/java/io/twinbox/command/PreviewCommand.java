@@ -17,7 +17,6 @@ import io.twinbox.produce.Pages;
 import io.twinbox.produce.RangeQuery;
 import io.twinbox.produce.Tally;
 import java.io.IOException;
-import java.io.Writer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
@@ -91,7 +90,7 @@ final class PreviewCommand implements Callable<Integer> {
             .addValue(
                 "max_bytes_per_day",
                 settings.getProperty("twinbox.produce.max-bytes-billed-per-day", Long.class));
-    try (Writer csv = report.openCsv();
+    try (OutputFile csv = report.openCsv();
         Connection outbox = new Databases(settings).primary().getConnection();
         Heartbeat progress = new Heartbeat(spec.commandLine().getErr());
         Tally tally = new Tally(outbox, settings, report.fields(), csv != null)) {
@@ -118,7 +117,8 @@ final class PreviewCommand implements Callable<Integer> {
       List<Tally.Count> counts = tally.count();
       report.print(counts, jdbc, spec.commandLine());
       if (csv != null) {
-        report.writeCsv(outbox, csv);
+        report.writeCsv(outbox, csv.writer);
+        csv.save();
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"));

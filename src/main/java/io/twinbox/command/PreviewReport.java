@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.math.BigDecimal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -73,7 +72,7 @@ final class PreviewReport {
       names = "--csv",
       paramLabel = "FILE",
       description =
-          "Write the new events to a file for a spreadsheet, with a column for each --by and --sum")
+          "Write the new events to a file for a spreadsheet, with a column for each --by and --sum. Numbers have a decimal point, as in 1234.5")
   private Path csv;
 
   @Option(names = "--json", description = "Print JSON")
@@ -84,15 +83,11 @@ final class PreviewReport {
   }
 
   /** Comes before BigQuery bills anything. Returns null without --csv. */
-  Writer openCsv() {
+  OutputFile openCsv() throws IOException {
     if (limit < 1) {
       throw new IllegalArgumentException("--limit must be at least 1.");
     }
-    try {
-      return csv == null ? null : Files.newBufferedWriter(csv);
-    } catch (IOException e) {
-      throw new IllegalArgumentException("Cannot write the file " + csv);
-    }
+    return csv == null ? null : new OutputFile(csv);
   }
 
   void print(List<Count> counts, NamedParameterJdbcTemplate jdbc, CommandLine command)

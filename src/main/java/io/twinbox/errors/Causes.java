@@ -14,6 +14,9 @@ public final class Causes {
   /** Exchange property that names the file and line of the handler's step that failed last. */
   public static final String FAILED_STEP = "failedStep";
 
+  public static final String NO_TEMPORARY_TABLES =
+      "The database user may not create temporary tables. As the database's owner, run `GRANT TEMPORARY ON DATABASE DATABASE_NAME TO \"USER_NAME\"`";
+
   private Causes() {}
 
   /** A value in the quotes of any language in which PostgreSQL may answer. */
@@ -42,6 +45,9 @@ public final class Causes {
     }
     if (SqlState.isForeignSession(root)) {
       return "PgBouncer or another pooler has given the connection another database session";
+    }
+    if (SqlState.isTemporaryTableDenied(root)) {
+      return NO_TEMPORARY_TABLES;
     }
     if (root instanceof StackOverflowError) {
       return "something is nested too deeply, or calls itself (StackOverflowError)";

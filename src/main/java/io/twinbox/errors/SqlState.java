@@ -66,12 +66,21 @@ public final class SqlState {
 
   /** Whether a function raised the error itself, under whatever code. */
   public static boolean isRaised(Throwable failure) {
+    return isFrom("exec_stmt_raise", failure);
+  }
+
+  public static boolean isTemporaryTableDenied(Throwable failure) {
+    return isPermissionDenied(failure) && isFrom("InitTempTableNamespace", failure);
+  }
+
+  /** Unlike its message, the name of the server's routine is the same in every language. */
+  private static boolean isFrom(String routine, Throwable failure) {
     return Causes.any(
         failure,
         cause ->
             cause instanceof PSQLException e
                 && e.getServerErrorMessage() != null
-                && "exec_stmt_raise".equals(e.getServerErrorMessage().getRoutine()));
+                && routine.equals(e.getServerErrorMessage().getRoutine()));
   }
 
   /** Whether a value could not be read, for example as a number. */

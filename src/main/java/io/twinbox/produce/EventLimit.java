@@ -3,8 +3,10 @@ package io.twinbox.produce;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
+import io.twinbox.errors.Causes;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.camel.Handler;
 import org.apache.camel.Variable;
@@ -43,16 +45,23 @@ public class EventLimit {
       return;
     }
     String topic = settings.getRequiredProperty("topic.name");
-    long allowed =
-        jdbc.queryForObject(
-            TAKE_ALLOWANCE, Long.class, topic, settings.getProperty("twinbox.source"));
+    String source = settings.getRequiredProperty("twinbox.source");
+    long allowed = jdbc.queryForObject(TAKE_ALLOWANCE, Long.class, topic, source);
     Long limit = settings.getProperty(SETTING, Long.class);
+    if (limit != null
+        && !jdbc.queryForObject(
+            "SELECT has_database_privilege(current_database(), 'TEMPORARY')", Boolean.class)) {
+      log.warn(
+          "A run that reads more rows than {} will fail. {}", SETTING, Causes.NO_TEMPORARY_TABLES);
+    }
     if (limit == null || pages.totalRows() <= Math.max(limit, allowed)) {
       return;
     }
     long events = jdbc.execute((Connection session) -> countNewEvents(session, pages));
     if (events > Math.max(limit, allowed)) {
-      String program = "twinbox --topic=" + topic;
+      String quoted =
+          source.matches("[\\w./:-]+") ? source : "'" + source.replace("'", "'\\''") + "'";
+      String program = "twinbox --topic=%s --source=%s".formatted(topic, quoted);
       throw new IllegalStateException(
           "Nothing was queued, because %s. Look at them with `%s preview`. %s"
               .formatted(excess(events, limit, allowed), program, remedy(program, events, limit)));
@@ -70,8 +79,12 @@ public class EventLimit {
   }
 
   public static String excess(long events, long limit, long allowed) {
-    return "the run has %,d new events, and %s allows %,d"
-        .formatted(events, allowed > limit ? "produce-allow" : SETTING, Math.max(limit, allowed));
+    return String.format(
+        Locale.ROOT,
+        "the run has %,d new events, and %s allows %,d",
+        events,
+        allowed > limit ? "produce-allow" : SETTING,
+        Math.max(limit, allowed));
   }
 
   /** With the exact number, a table that keeps growing would never get through. */

@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Reports every ten seconds how many rows have been read. */
@@ -29,7 +30,7 @@ public final class Progress {
   public void add(long read, long total) {
     rows += read;
     if (System.nanoTime() - lastReport > interval) {
-      report.accept("%,d of %,d %s".formatted(rows, total, what));
+      report.accept(String.format(Locale.ROOT, "%,d of %,d %s", rows, total, what));
       lastReport = System.nanoTime();
     }
   }

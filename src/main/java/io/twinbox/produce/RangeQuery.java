@@ -4,6 +4,7 @@ import com.google.cloud.bigquery.QueryJobConfiguration;
 import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
@@ -85,12 +86,13 @@ public final class RangeQuery {
   private void assertAffordable(Long bytes, long maxBytesBilled) {
     if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
       throw new IllegalStateException(
-          "%s would process %s bytes, but only %,d may still be billed (twinbox.produce.max-bytes-billed, twinbox.produce.max-bytes-billed-per-day)%s"
-              .formatted(
-                  file.getFileName(),
-                  bytes == null ? "an unknown number of" : "%,d".formatted(bytes),
-                  maxBytesBilled,
-                  bytes == null ? UNKNOWN_COST : ""));
+          String.format(
+              Locale.ROOT,
+              "%s would process %s bytes, but only %,d may still be billed (twinbox.produce.max-bytes-billed, twinbox.produce.max-bytes-billed-per-day)%s",
+              file.getFileName(),
+              bytes == null ? "an unknown number of" : String.format(Locale.ROOT, "%,d", bytes),
+              maxBytesBilled,
+              bytes == null ? UNKNOWN_COST : ""));
     }
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -127,8 +128,11 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
       }
       if (reached == index && ++emptyResponses == MAX_EMPTY_RESPONSES) {
         throw new IllegalStateException(
-            "BigQuery does not return row %,d of %,d. Run the query again."
-                .formatted(index + 1, response.totalRows()));
+            String.format(
+                Locale.ROOT,
+                "BigQuery does not return row %,d of %,d. Run the query again.",
+                index + 1,
+                response.totalRows()));
       }
     }
   }

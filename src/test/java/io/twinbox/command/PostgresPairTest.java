@@ -150,4 +150,16 @@ SELECT twinbox_pause('consume', 'payer', 'INC-7')
 
     assertThat(out.toString()).contains("Failed: payouts", "two pairs have this name");
   }
+
+  @Test
+  void aRunThatComparesNothingBecauseOfAnErrorLeavesTheFileAsItWas() throws IOException {
+    Path csv = topicDir.resolve("differences.csv");
+    topicFile("differences.csv", "earlier");
+    pair("WHERE no_such_column");
+
+    assertThat(run("reconcile", topicDir.toString(), "--csv=" + csv)).isNotZero();
+
+    assertThat(csv).hasContent("earlier");
+    assertThat(err.toString()).contains("differences.csv was not written");
+  }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The options --topic and --consumer, and what commands cover without them. */
@@ -169,6 +170,10 @@ class SelectionTest extends CommandTestBase {
     assertThat(refusal("who --consumer audit")).contains("its own parameter");
     assertThat(rows("--consumer audit who --consumer C-1", "who"))
         .containsExactly("orders|C-1|payload.id");
+    Files.writeString(
+        audit.resolve("from.operation.sql"),
+        "-- Shows a bank.\n-- @source=  A bank\nSELECT CAST(:source AS text) AS who");
+    assertThat(rows("from --consumer audit --source bank", "who")).containsExactly("bank");
     settings.put("twinbox.topic-dir", audit.toString());
     assertThat(rows("who --consumer C-1", "who")).containsExactly("orders|C-1|payload.id");
   }
@@ -206,5 +211,44 @@ class SelectionTest extends CommandTestBase {
         .contains(
             "--topic.name=orders",
             "--twinbox.topic-dir=" + topicDir.resolve("project/topics/sales"));
+  }
+
+  @Test
+  @Tag("slow")
+  void theSourceSelectsOneOfATopicsQueries() throws IOException {
+    for (String name : List.of("fees", "fees-eu")) {
+      Path dir = folder("project/topics/" + name, "topic.name=fees\ntwinbox.source=from-" + name);
+      Files.writeString(dir.resolve("query.sql"), "SELECT 1");
+      jdbc.update(
+          "INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('fees', ?, now())",
+          "from-" + name);
+    }
+    String allow = "produce-allow --events=5 --reason=INC-7 --yes";
+    for (String command : List.of(allow, "preview", "produce-runs")) {
+      assertThat(refusal("--topic=fees " + command))
+          .contains("--source=from-fees or --source=from-fees-eu");
+    }
+    assertThat(refusal("--topic=fees --source=typo " + allow)).contains("with the source typo");
+    assertThat(refusal("--source=from-fees " + allow)).contains("--topic");
+    assertThat(run("overview", "--topic=fees")).isZero();
+
+    repair("--topic=fees --source=from-fees-eu produce-allow --events=7");
+    repair("produce-allow --events=8 --topic=fees --source=from-fees");
+
+    assertThat(
+            jdbc.queryForList("SELECT source FROM produce_allowance ORDER BY events", String.class))
+        .containsExactly("from-fees-eu", "from-fees");
+    assertThat(Commands.isFor("--topic=fees", "--source=from-fees", "preview")).isTrue();
+
+    settings.put(
+        "twinbox.topic-dir", folder("pod", "topic.name=fees\ntwinbox.source=from-fees").toString());
+    assertThat(refusal("--topic=fees --source=from-fees-eu " + allow)).contains("needs the folder");
+  }
+
+  @Test
+  @Tag("slow")
+  void anArgumentThatJavaCouldNotDecodeIsRefused() {
+    assertThat(refusal("search --for=M\uFFFD\uFFFDller/2")).contains("LC_ALL=C.UTF-8");
+    assertThat(refusal("preview --csv=M\uFFFD\uFFFDller.csv")).contains("LC_ALL=C.UTF-8");
   }
 }

@@ -14,6 +14,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -188,7 +190,8 @@ ORDER BY currency
     assertThat(watermark()).startsWith("1970");
     assertThat(lastRun()).containsEntry("bytes_billed", BILLED);
 
-    String[] advice = lastRun().get("error").toString().split("`(twinbox --topic=orders )?", -1);
+    String[] advice = lastRun().get("error").toString().split("`(twinbox )?", -1);
+    assertThat(List.of(advice[1], advice[3])).allMatch(it -> it.contains("--source=orders-source"));
     assertThat(twinbox(advice[1])).isOne();
     assertThat(out.toString()).contains("3,000  new");
     assertThat(twinbox(advice[3] + " --yes")).as("%s", err).isZero();
@@ -249,5 +252,54 @@ ORDER BY currency
 
     assertThat(twinbox(err.toString().split("`", -1)[1].replace("'", ""))).as("%s", err).isZero();
     assertThat(twinbox("preview", edited)).isZero();
+  }
+
+  @Test
+  @Tag("slow")
+  void numbersHaveOneNotationInEveryLocale() {
+    set("twinbox.produce.max-events", 1);
+    rows(1_234);
+    Locale original = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.GERMANY);
+    try {
+      assertThatThrownBy(ProduceFixture::run).rootCause().hasMessageContaining("1,234 new events");
+      twinbox("preview");
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, original);
+    }
+    assertThat(out.toString()).contains("1,234  new", "10,485,760 bytes");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFailedPreviewLeavesTheFileAsItWas(@TempDir Path folder) throws IOException {
+    Path csv = Files.writeString(folder.resolve("old.csv"), "earlier");
+    query("SELECT nothing");
+
+    assertThat(twinbox("preview --csv=" + csv)).isNotZero();
+    assertThat(twinbox("preview --csv=" + folder.resolve("new.csv"))).isNotZero();
+
+    assertThat(csv).hasContent("earlier");
+    assertThat(folder.resolve("new.csv")).doesNotExist();
+  }
+
+  @Test
+  @Tag("slow")
+  void withoutTemporaryTablesTheErrorNamesThePermission() {
+    rows(1);
+    String database = jdbc.queryForObject("SELECT quote_ident(current_database())", String.class);
+    jdbc.execute("REVOKE TEMPORARY ON DATABASE %s FROM PUBLIC".formatted(database));
+
+    for (String command : List.of("preview", "reconcile")) {
+      assertThat(twinbox(command)).isOne();
+      assertThat(err.toString()).contains("GRANT TEMPORARY").doesNotContain("twinbox_maintain");
+    }
+
+    jdbc.execute(
+        err.toString()
+            .split("`", -1)[1]
+            .replace("DATABASE_NAME", database)
+            .replace("USER_NAME", "previewer"));
+    assertThat(twinbox("preview")).isZero();
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Each run of produce has an instance and settings of its own, as with a CronJob. */
@@ -162,6 +167,32 @@ class SeparateRunsTest extends TwinboxTest {
         key);
 
     assertThat(jdbc.queryForObject(accept, Long.class)).isOne();
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aRunBelowItsLimitWarnsThatALargerOneWouldNeedTemporaryTables(CapturedOutput log)
+      throws IOException {
+    jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
+    jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
+    jdbc.execute("CREATE ROLE counter LOGIN PASSWORD 'p' IN ROLE twinbox_produce");
+    jdbc.execute(
+        "DO $$ BEGIN EXECUTE format('REVOKE TEMPORARY ON DATABASE %I FROM PUBLIC', current_database()); END $$");
+    String[] settings = {
+      "spring.flyway.enabled=false",
+      "spring.datasource.username=counter",
+      "spring.datasource.password=p",
+      "twinbox.produce.max-events=5"
+    };
+
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce(settings);
+    assertThat(count("pubsub_outbox")).isEqualTo(5);
+    assertThat(log.getAll()).contains("GRANT TEMPORARY");
+
+    addRows(5, 7, "2026-03-01T10:00:00Z");
+    assertThatThrownBy(() -> produce(settings)).isInstanceOf(AssertionError.class);
+    assertThat(count("produce_run WHERE error LIKE '%GRANT TEMPORARY%'")).isOne();
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -134,8 +135,7 @@ public final class LocalBigQuery implements AutoCloseable {
     return tables.values().stream()
         .map(
             t ->
-                "%s.%s (%,d rows)"
-                    .formatted(t.dataset, t.name, t.rows().size())
+                String.format(Locale.ROOT, "%s.%s (%,d rows)", t.dataset, t.name, t.rows().size())
                     .replace("(1 rows", "(1 row"))
         .sorted()
         .toList();

@@ -258,7 +258,7 @@ public final class LocalProvider implements AutoCloseable {
       parts.add("charges %s, refunds %s".formatted(total(charges()), total(refunds.amounts())));
     }
     if (mails.count() > 0) {
-      parts.add("mails %,d".formatted(mails.count()));
+      parts.add(String.format(Locale.ROOT, "mails %,d", mails.count()));
     }
     String link = mails.count() == 0 ? "" : " Read them at " + url() + LocalMail.PAGE;
     return parts.isEmpty()
@@ -267,8 +267,11 @@ public final class LocalProvider implements AutoCloseable {
   }
 
   private static String total(List<BigDecimal> amounts) {
-    return "%,.2f (%,d)"
-        .formatted(amounts.stream().reduce(BigDecimal.ZERO, BigDecimal::add), amounts.size());
+    return String.format(
+        Locale.ROOT,
+        "%,.2f (%,d)",
+        amounts.stream().reduce(BigDecimal.ZERO, BigDecimal::add),
+        amounts.size());
   }
 
   public List<Request> requests() {

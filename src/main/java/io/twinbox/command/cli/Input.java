@@ -58,6 +58,17 @@ public final class Input {
     return false;
   }
 
+  /** Java replaces the bytes that the locale cannot decode, which would give another key. */
+  public static boolean requireDecoded(
+      Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+    if (arguments.stream().anyMatch(argument -> argument.contains("\uFFFD"))) {
+      throw new ParameterException(
+          command.commandLine(),
+          "An argument has characters that Java could not decode. Write it in UTF-8, and set a UTF-8 locale, such as LC_ALL=C.UTF-8");
+    }
+    return false;
+  }
+
   /** Reads a time, or a date, in UTC unless it says otherwise. */
   public static Instant time(String text) {
     try {

@@ -15,12 +15,13 @@ import org.springframework.core.env.Environment;
 /** The topics and consumers of a project, by their full names and by those of their folders. */
 public final class NamedFolders {
   /** A name that the folder's settings do not have is empty. */
-  record Named(Path dir, String topic, String consumer) {
+  record Named(Path dir, String topic, String consumer, String source) {
     static Named of(Environment settings) {
       return new Named(
           TopicSettings.folder(settings),
           settings.resolvePlaceholders("${topic.name:}"),
-          settings.resolvePlaceholders("${twinbox.consumer:}"));
+          settings.resolvePlaceholders("${twinbox.consumer:}"),
+          settings.resolvePlaceholders("${twinbox.source:}"));
     }
 
     /** A topic may share its folder with a consumer. */
@@ -45,7 +46,7 @@ public final class NamedFolders {
         add(shown);
       } catch (RuntimeException e) {
         // One broken folder must not stop a repair of the others. See requireValid.
-        folders.add(new Named(shown, "", ""));
+        folders.add(new Named(shown, "", "", ""));
       }
     }
   }
@@ -58,7 +59,8 @@ public final class NamedFolders {
         new Named(
             dir,
             TopicSettings.inFiles(settings, "topic.name").orElse(actual.topic),
-            TopicSettings.inFiles(settings, "twinbox.consumer").orElse(""));
+            TopicSettings.inFiles(settings, "twinbox.consumer").orElse(""),
+            actual.source);
     hasOverriddenNames |= !own.equals(actual);
     folders.add(own);
   }
@@ -76,7 +78,11 @@ public final class NamedFolders {
 
   /** Returns the folders that fit best. A full name counts for more than a folder's name. */
   List<Named> find(Selection wanted) {
-    if (wanted.consumer() == null) {
+    if (wanted.source() != null) {
+      return queries(fullName(wanted.topic())).stream()
+          .filter(it -> it.source.equals(wanted.source()))
+          .toList();
+    } else if (wanted.consumer() == null) {
       return best(folders.stream().filter(Named::isTopic).toList(), Named::topic, wanted.topic());
     }
     String topic = fullName(wanted.topic());
@@ -86,6 +92,13 @@ public final class NamedFolders {
             .toList(),
         Named::consumer,
         wanted.consumer());
+  }
+
+  /** Returns the folders that have a query for the topic with this full name. */
+  List<Named> queries(String topic) {
+    return folders.stream()
+        .filter(it -> it.topic.equals(topic) && Folders.hasQuery(it.dir))
+        .toList();
   }
 
   private static List<Named> best(List<Named> all, Function<Named, String> name, String wanted) {
@@ -109,8 +122,11 @@ public final class NamedFolders {
   /** Returns the option that has exactly the effect of setting TWINBOX_TOPIC_DIR to this folder. */
   Optional<Selection> optionFor(Path dir) {
     for (Named it : folders) {
+      String source = queries(it.topic).size() > 1 ? it.source : null;
       Selection option =
-          it.consumer.isEmpty() ? new Selection(it.topic, null) : new Selection(null, it.consumer);
+          it.consumer.isEmpty()
+              ? new Selection(it.topic, null, source)
+              : new Selection(null, it.consumer);
       if (!hasOverriddenNames && Folders.isSame(it.dir, dir) && find(option).equals(List.of(it))) {
         return Optional.of(option);
       }

@@ -8,21 +8,28 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The options --topic and --consumer, as they were typed before or after a command's name.
+ * The options --topic, --consumer and --source, as they were typed before or after a command's
+ * name.
  *
  * @param topic null if it was not given
  * @param consumer null if it was not given
+ * @param source null if it was not given
  */
-public record Selection(String topic, String consumer) {
+public record Selection(String topic, String consumer, String source) {
   private static final String TOPIC = "--topic";
   private static final String CONSUMER = "--consumer";
+  private static final String SOURCE = "--source";
 
   /** Tells these options from a command's own ones of the same name. */
   private static final String MARK = "selection";
 
+  public Selection(String topic, String consumer) {
+    this(topic, consumer, null);
+  }
+
   /** A command's own option of the same name wins. */
   public static void addTo(CommandSpec command, boolean isHidden) {
-    for (String name : List.of(TOPIC, CONSUMER)) {
+    for (String name : List.of(TOPIC, CONSUMER, SOURCE)) {
       if (command.findOption(name) == null) {
         command.addOption(
             OptionSpec.builder(name)
@@ -30,9 +37,11 @@ public record Selection(String topic, String consumer) {
                 .paramLabel("NAME")
                 .descriptionKey(MARK)
                 .description(
-                    "Select this %s, by its full name or its folder's name"
-                        .formatted(name.substring(2)))
-                .hidden(isHidden)
+                    name.equals(SOURCE)
+                        ? "With --topic: select the query with this twinbox.source"
+                        : "Select this %s, by its full name or its folder's name"
+                            .formatted(name.substring(2)))
+                .hidden(name.equals(SOURCE) ? !Selector.isForOneQuery(command.name()) : isHidden)
                 .build());
       }
     }
@@ -41,7 +50,13 @@ public record Selection(String topic, String consumer) {
   /** Returns the options of the command line that this command is a part of. */
   public static Selection of(CommandSpec command) {
     ParseResult parsed = command.root().commandLine().getParseResult();
-    return new Selection(value(parsed, TOPIC), value(parsed, CONSUMER));
+    // A command that is still unknown may be a folder's operation with its own --source.
+    String source = parsed.hasSubcommand() ? value(parsed, SOURCE) : null;
+    Selection given = new Selection(value(parsed, TOPIC), value(parsed, CONSUMER), source);
+    if (source != null && (given.topic == null || given.consumer != null)) {
+      throw new IllegalArgumentException("Give --source with --topic, and without --consumer.");
+    }
+    return given;
   }
 
   private static String value(ParseResult parsed, String name) {
@@ -67,7 +82,8 @@ public record Selection(String topic, String consumer) {
   @Override
   public String toString() {
     return ((topic == null ? "" : TOPIC + "=" + Shell.quote(topic))
-            + (consumer == null ? "" : " " + CONSUMER + "=" + Shell.quote(consumer)))
+            + (consumer == null ? "" : " " + CONSUMER + "=" + Shell.quote(consumer))
+            + (source == null ? "" : " " + SOURCE + "=" + Shell.quote(source)))
         .strip();
   }
 }

@@ -68,9 +68,29 @@ public final class Selector {
         || Stream.of(LOCAL, NEED_FILES, NEED_KEY).anyMatch(names -> names.contains(command));
   }
 
+  static boolean isForOneQuery(String command) {
+    return NEED_SOURCE.contains(command) || command.matches("produce-(rejects|runs)");
+  }
+
+  /** A folder that has its topic's name must not win over the topic's other queries. */
+  private List<Named> folders() {
+    List<Named> queries = project.queries(name);
+    if (!isForOneQuery(command) || !wanted.equals(new Selection(name, null)) || queries.isEmpty()) {
+      return project.find(wanted);
+    }
+    List<String> options =
+        queries.stream().map(it -> "--source=" + Shell.quote(it.source())).distinct().toList();
+    if (options.size() > 1) {
+      throw new IllegalArgumentException(
+          "The topic %s has several queries. Add %s."
+              .formatted(name, String.join(" or ", options)));
+    }
+    return queries;
+  }
+
   public Environment settings() throws SQLException {
     project.requireValid(name);
-    List<Named> found = project.find(wanted);
+    List<Named> found = folders();
     if (found.size() > 1) {
       throw new IllegalArgumentException(
           "%s fits several folders: %s. Give the full name, or go to the folder that you mean and run the command without this option."
@@ -90,22 +110,33 @@ public final class Selector {
       return settings(found.get(0), Map.of());
     }
     Named own = Named.of(start);
-    boolean isOwn = nameOf.apply(own).equals(name) && hasWantedTopic(own.topic());
+    boolean isOwn =
+        nameOf.apply(own).equals(name)
+            && hasWantedTopic(own.topic())
+            && hasWantedSource(own.source());
     // In a consumer's pod, --topic must not leave that consumer selected.
     if (isOwn && (wanted.consumer() != null || own.isTopic())) {
       return settings(own, Map.of());
     }
     if (needsFolder()) {
-      throw new IllegalArgumentException(
-          "%s needs the folder of the %s, which is not here. Check the name, or run it in that %s's project or pod.%s"
-              .formatted(command, describe(), kind, choices(Stream.of(nameOf.apply(own)))));
+      throw missingFolder(own);
     }
-    return recordedSettings(own.dir());
+    return recordedSettings(own);
+  }
+
+  private IllegalArgumentException missingFolder(Named own) {
+    return new IllegalArgumentException(
+        "%s needs the folder of the %s, which is not here. Check the name, or run it in that %s's project or pod.%s"
+            .formatted(command, describe(), kind, choices(Stream.of(nameOf.apply(own)))));
   }
 
   private String describe() {
     boolean hasBoth = wanted.consumer() != null && wanted.topic() != null;
-    return kind + " " + name + (hasBoth ? " of the topic " + wanted.topic() : "");
+    return kind
+        + " "
+        + name
+        + (hasBoth ? " of the topic " + wanted.topic() : "")
+        + (wanted.source() == null ? "" : " with the source " + wanted.source());
   }
 
   private boolean needsFolder() {
@@ -114,6 +145,10 @@ public final class Selector {
 
   private boolean hasWantedTopic(String topic) {
     return wanted.topic() == null || project.fullName(wanted.topic()).equals(topic);
+  }
+
+  private boolean hasWantedSource(String source) {
+    return wanted.source() == null || wanted.source().equals(source);
   }
 
   /** Advice prints full names, also of consumers that were renamed or belong to other projects. */
@@ -129,7 +164,7 @@ public final class Selector {
     }
   }
 
-  private Environment recordedSettings(Path dir) throws SQLException {
+  private Environment recordedSettings(Named own) throws SQLException {
     List<RecordedName> all = recorded().toList();
     RecordedName found =
         all.stream()
@@ -140,13 +175,16 @@ public final class Selector {
                     new IllegalArgumentException(
                         "There is no %s.%s"
                             .formatted(describe(), choices(all.stream().map(RecordedName::name)))));
+    if (!hasWantedSource(found.source())) {
+      throw missingFolder(own);
+    }
     if (NEED_KEY.contains(command) && (found.topic().isEmpty() || found.keyParts() == null)) {
       throw new IllegalArgumentException(
           "The database does not know for certain which topic and message key %s uses. Run %s in that consumer's project or pod."
               .formatted(name, command));
     }
     return settings(
-        new Named(dir, found.topic(), wanted.consumer() == null ? "" : name),
+        new Named(own.dir(), found.topic(), wanted.consumer() == null ? "" : name, found.source()),
         Map.ofEntries(
             Map.entry(IS_RECORDED, true),
             Map.entry("twinbox.source", found.source()),

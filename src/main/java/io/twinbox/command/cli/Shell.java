@@ -4,6 +4,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -40,12 +41,11 @@ public final class Shell {
    * Returns how a command for a folder begins, if it is run with the same variables as this one.
    */
   public static String program(Environment settings, Path folder, NamedFolders project) {
+    Optional<Selection> option = project.optionFor(folder);
     return Folders.isSame(folder, TopicSettings.folder(settings))
+            && option.map(Selection::source).isEmpty()
         ? sameSelection(settings)
-        : project
-            .optionFor(folder)
-            .map(option -> program() + " " + option)
-            .orElse(inFolder(folder));
+        : option.map(it -> program() + " " + it).orElse(inFolder(folder));
   }
 
   /** Returns the program with this command's TWINBOX_TOPIC_DIR. */
