@@ -129,6 +129,14 @@ public final class RequestSequence {
     return failure;
   }
 
+  /** Fails the call, even if the route catches the failure. */
+  RuntimeException abort(RuntimeException failure) {
+    if (fatal == null) {
+      fatal = failure;
+    }
+    return failure;
+  }
+
   /** Returns why a statement has failed or a request was postponed, or null. */
   public RuntimeException failedLookup() {
     return failedLookup;
@@ -244,7 +252,8 @@ public final class RequestSequence {
       // The route may have removed all headers. A request without a key could charge twice.
       message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
-      encoded = BodyEncoder.encode(body, message.getHeader(Exchange.CONTENT_TYPE, String.class));
+      String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
+      encoded = BodyEncoder.encode(body, type);
       message.setBody(encoded);
       // With a query in the URI, Camel would send a GET without the body, and nobody would be
       // charged. That is right only if the route has set the query, to look something up.
