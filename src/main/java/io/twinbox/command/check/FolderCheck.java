@@ -82,6 +82,7 @@ public final class FolderCheck {
     List<Finding> warnings = new ArrayList<>(SharedKeys.find(camel, routes));
     warnings.addAll(new CarriedOver(camel).find(Steps.of(routes)));
     warnings.addAll(new TemplateCheck(camel, Steps.of(routes)).find());
+    warnings.addAll(new CredentialReads(camel, Steps.of(routes)).find());
     UnconditionalCall.find(folder.handlerDefinition(), routes).ifPresent(warnings::add);
     return warnings;
   }

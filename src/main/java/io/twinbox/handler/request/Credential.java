@@ -1,11 +1,13 @@
 package io.twinbox.handler.request;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.twinbox.handler.camel.WatchedStep.Watcher;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 
@@ -15,7 +17,42 @@ import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
  *
  * @param lookup gets the request's body, time, method and path
  */
-record Credential(String header, Function<Map<String, Object>, String> lookup) {
+record Credential(
+    String header, Function<Map<String, Object>, String> lookup, RequestSequence call) {
+
+  /** Whether this thread's step only sends or logs the headers. */
+  private static final ThreadLocal<Boolean> IS_PASSED_ON = ThreadLocal.withInitial(() -> false);
+
+  /** Returns a watcher for a step that sends or logs the headers. */
+  static Watcher passedOn(Watcher step) {
+    return exchange -> {
+      IS_PASSED_ON.set(true);
+      try {
+        Runnable after = step.before(exchange);
+        return () -> {
+          try {
+            after.run();
+          } finally {
+            IS_PASSED_ON.remove();
+          }
+        };
+      } catch (Exception e) {
+        IS_PASSED_ON.remove();
+        throw e;
+      }
+    };
+  }
+
+  /** Ends the call, which would otherwise take the placeholder for the value. */
+  void refuseAsData() {
+    if (!IS_PASSED_ON.get()) {
+      throw call.abort(
+          new IllegalStateException(
+              LookupStep.READS_CREDENTIAL.formatted(header)
+                  + ". "
+                  + LookupStep.USE_VARIABLE.formatted(header)));
+    }
+  }
 
   /** Gives the request the values of the credentials among a message's headers. */
   static void fill(ClassicHttpRequest request, Map<String, Object> headers) throws IOException {
@@ -26,6 +63,16 @@ record Credential(String header, Function<Map<String, Object>, String> lookup) {
         parts = parts == null ? parts(request) : parts;
         request.setHeader(credential.header, credential.lookup.apply(parts));
       }
+    }
+  }
+
+  /** Runs a part of an HTTP step that must not read credentials, such as a statement. */
+  static <T> T notReadBy(Supplier<T> part) {
+    IS_PASSED_ON.set(false);
+    try {
+      return part.get();
+    } finally {
+      IS_PASSED_ON.set(true);
     }
   }
 
@@ -47,6 +94,11 @@ record Credential(String header, Function<Map<String, Object>, String> lookup) {
   }
 
   @JsonValue
+  String toJson() {
+    refuseAsData();
+    return toString();
+  }
+
   @Override
   public String toString() {
     return "(hidden)";

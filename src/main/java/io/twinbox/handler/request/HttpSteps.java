@@ -18,12 +18,15 @@ import org.apache.camel.support.EndpointHelper;
 /** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
 public final class HttpSteps {
 
+  private static final Watcher LOG = Credential.passedOn(exchange -> Watcher.NOTHING);
+
   private HttpSteps() {}
 
   public static void addTo(CamelContext camel) {
     camel.getRegistry().bind("http-component", http());
     camel.getRegistry().bind("https-component", http());
     camel.getCamelContextExtension().addInterceptStrategy(callRequests());
+    camel.getCamelContextExtension().setHeadersMapFactory(new GuardedHeaders());
   }
 
   /** Has a call's routes escape their values. */
@@ -66,6 +69,7 @@ public final class HttpSteps {
   private static Watcher watcher(CamelContext camel, NamedNode step) {
     return switch (step.getShortName()) {
       case "to" -> request(camel, ((ToDefinition) step).getUri());
+      case "log" -> LOG;
       case "enrich" -> enrich(camel, (EnrichDefinition) step);
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
       case "setHeaders" -> headers(((SetHeadersDefinition) step).getHeaders());
@@ -83,10 +87,11 @@ public final class HttpSteps {
   private static Watcher request(CamelContext camel, String endpoint) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
     if (!uri.startsWith("http")) {
-      return null;
+      return uri.startsWith("log:") ? LOG : null;
     }
     RequestOptions options = RequestOptions.of(uri);
-    return exchange -> RequestSequence.of(exchange).request(exchange, options)::end;
+    return Credential.passedOn(
+        exchange -> RequestSequence.of(exchange).request(exchange, options)::end);
   }
 
   /** What an aggregation strategy makes of the response is the route's own body. */

@@ -37,6 +37,11 @@ import org.springframework.util.LinkedCaseInsensitiveMap;
  */
 public final class LookupStep implements Processor {
 
+  public static final String READS_CREDENTIAL =
+      "The header %s cannot be read, because `outputHeader` makes it a credential that is only sent";
+  public static final String USE_VARIABLE =
+      "To read the value, replace `outputHeader` with `outputType=SelectOne`, write `variableReceive: %1$s` beside `uri`, and use ${variable.%1$s}.";
+
   /** The exchange property with the call's {@link Tables}. */
   static final String TABLES = "callTables";
 
@@ -84,7 +89,12 @@ public final class LookupStep implements Processor {
       Exchange message = exchange.copy();
       exchange
           .getMessage()
-          .setHeader(header, new Credential(header, request -> credential(message, request)));
+          .setHeader(
+              header,
+              new Credential(
+                  header,
+                  request -> Credential.notReadBy(() -> credential(message, request)),
+                  RequestSequence.of(exchange)));
       return;
     }
     String jdbc = binder.prepareQuery(sql, true, exchange);

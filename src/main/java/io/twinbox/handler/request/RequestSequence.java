@@ -253,7 +253,7 @@ public final class RequestSequence {
       message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
       String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
-      encoded = BodyEncoder.encode(body, type);
+      encoded = Credential.notReadBy(() -> BodyEncoder.encode(body, type));
       message.setBody(encoded);
       // With a query in the URI, Camel would send a GET without the body, and nobody would be
       // charged. That is right only if the route has set the query, to look something up.

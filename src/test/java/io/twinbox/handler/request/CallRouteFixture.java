@@ -41,11 +41,15 @@ abstract class CallRouteFixture {
 
   final LocalProvider provider = new LocalProvider(0);
   private final DataSource unused = new PGSimpleDataSource();
+  final MockEnvironment settings = new MockEnvironment();
   CamelContext camel;
   private RequestRunner route;
   Path topicDir;
   String payload;
   boolean atMostOnce;
+
+  /** What each lookup finds, as JSON. */
+  String rows;
 
   @BeforeAll
   void startCamel(@TempDir Path folder) throws IOException {
@@ -55,7 +59,7 @@ abstract class CallRouteFixture {
         "- from: {uri: 'direct:handle', steps: [removeHeader: unused]}");
     camel =
         TopicCamel.create(
-            new MockEnvironment()
+            settings
                 .withProperty("provider.url", provider.url())
                 .withProperty("provider.key", "sk_test")
                 .withProperty("provider.password", "s+cret")
@@ -122,7 +126,7 @@ abstract class CallRouteFixture {
             .build();
     return route.run(
         request -> Messages.copy(message, request),
-        new RequestSequence(key, maybeBusy, atMostOnce, query -> null));
+        new RequestSequence(key, maybeBusy, atMostOnce, query -> rows));
   }
 
   String call(String steps, Map<String, String> attributes) {

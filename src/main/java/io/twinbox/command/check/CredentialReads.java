@@ -1,0 +1,75 @@
+package io.twinbox.command.check;
+
+import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.Assignments;
+import io.twinbox.handler.request.LookupStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.sql.SqlEndpoint;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ToDefinition;
+
+/** Finds the steps of a call that read a header which {@code outputHeader} fills. */
+record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
+
+  List<Finding> find() {
+    return steps.stream()
+        .flatMap(
+            step ->
+                sql(step)
+                    .map(SqlEndpoint::getOutputHeader)
+                    .map(header -> find(step, header))
+                    .stream())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** A step that may get another value under this name, such as an attribute, gets only a note. */
+  private List<Finding> find(ProcessorDefinition<?> lookup, String header) {
+    String name = "header." + header;
+    Pattern parameter =
+        Pattern.compile("(?i):#(\\$\\{headers?\\W+)?\\Q" + header + "\\E(?![\\w-])");
+    List<ProcessorDefinition<?>> siblings = Steps.sequence(lookup);
+    List<ProcessorDefinition<?>> certain =
+        Steps.withNested(siblings.subList(siblings.indexOf(lookup) + 1, siblings.size())).stream()
+            .takeWhile(step -> !mayReplace(step, name))
+            .toList();
+    List<Finding> findings = new ArrayList<>();
+    for (ProcessorDefinition<?> step : steps) {
+      boolean reads =
+          Steps.expressions(step).stream()
+              .filter(expression -> !"constant".equals(expression.getLanguage()))
+              .flatMap(expression -> Assignments.readBy(expression).stream())
+              .anyMatch(name::equalsIgnoreCase);
+      if (reads
+          || sql(step)
+              .filter(sql -> step != lookup && parameter.matcher(sql.getQuery()).find())
+              .isPresent()) {
+        Finding finding =
+            Finding.at(
+                step,
+                LookupStep.READS_CREDENTIAL.formatted(header),
+                LookupStep.USE_VARIABLE.formatted(header));
+        findings.add(reads && certain.contains(step) ? finding : finding.asNoteInEveryEdition());
+      }
+    }
+    return findings;
+  }
+
+  private boolean mayReplace(ProcessorDefinition<?> step, String name) {
+    return Steps.assignments(step).keySet().stream().anyMatch(name::equalsIgnoreCase)
+        || (step.getShortName().matches("to|enrich|bean|process|script|removeHeaders?")
+            && sql(step).isEmpty());
+  }
+
+  private Optional<SqlEndpoint> sql(ProcessorDefinition<?> step) {
+    return step instanceof ToDefinition to
+            && camel.getEndpoint(to.getEndpointUri()) instanceof SqlEndpoint sql
+        ? Optional.of(sql)
+        : Optional.empty();
+  }
+}
