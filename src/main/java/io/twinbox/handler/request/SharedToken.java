@@ -6,8 +6,6 @@ import io.twinbox.errors.Causes;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
-import java.util.List;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpStatus;
 
@@ -23,7 +21,12 @@ final class SharedToken {
   }
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long MAX_PAUSE_SECONDS = 30;
+
+  /** Some issuers allow only 1,000 tokens a month. */
+  private static final long MAX_PAUSE_SECONDS = 600;
+
+  /** A failed fetch uses up no token, and calls should go on soon after the issuer is back. */
+  private static final long MAX_PAUSE_AFTER_FAILURE_SECONDS = 30;
 
   private final InstantSource clock;
   private final long defaultSeconds;
@@ -47,12 +50,14 @@ final class SharedToken {
   synchronized String get(Fetch fetch) throws IOException {
     if (!clock.instant().isBefore(usedUntil)) {
       pauseSeconds = Math.min(Math.max(1, 2 * pauseSeconds), MAX_PAUSE_SECONDS);
-      long seconds = pauseSeconds;
+      long seconds;
       try {
         response = fetch.run();
         seconds = JSON.readTree(response).path("expires_in").asLong(defaultSeconds) - marginSeconds;
         failure = null;
       } catch (IOException | HttpException e) {
+        pauseSeconds = Math.min(pauseSeconds, MAX_PAUSE_AFTER_FAILURE_SECONDS);
+        seconds = pauseSeconds;
         failure = e instanceof JacksonException ? "The response is not JSON" : Causes.describe(e);
       }
       fetchedAt = clock.instant();
@@ -70,7 +75,7 @@ final class SharedToken {
       return;
     }
     if (status == HttpStatus.SC_UNAUTHORIZED) {
-      usedUntil = Collections.min(List.of(usedUntil, fetchedAt.plusSeconds(pauseSeconds)));
+      usedUntil = fetchedAt.plusSeconds(pauseSeconds);
     } else {
       pauseSeconds = 1;
     }

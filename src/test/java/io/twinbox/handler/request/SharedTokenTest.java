@@ -25,13 +25,29 @@ class SharedTokenTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {"200 | [0, 40, 80]", "401 | [0, 1, 3, 7, 15, 31, 61, 91]"})
+      value = {"200 | [0, 40, 80]", "401 | [0, 1, 3, 7, 15, 31, 63]"})
   void aTokenIsRenewedBeforeItExpiresOrWithGrowingPauses(int status, String seconds)
       throws IOException {
     for (; now.getEpochSecond() < 100; now = now.plusMillis(100)) {
       token.answered(token.get(this::fetch), status);
     }
     assertThat(fetches).hasToString(seconds);
+  }
+
+  @Test
+  void thePauseGrowsToTenMinutesIfEveryTokenIsRefused() throws IOException {
+    for (; now.getEpochSecond() < 2400; now = now.plusSeconds(1)) {
+      token.answered(token.get(this::fetch), 401);
+    }
+    assertThat(fetches).endsWith(511L, 1023L, 1623L, 2223L);
+  }
+
+  @Test
+  void anIssuerThatIsUnavailableIsAskedEveryThirtySeconds() {
+    for (; now.getEpochSecond() < 130; now = now.plusSeconds(1)) {
+      assertThatThrownBy(() -> token.get(() -> "down" + fetch())).isInstanceOf(IOException.class);
+    }
+    assertThat(fetches).endsWith(61L, 91L, 121L);
   }
 
   @Test
