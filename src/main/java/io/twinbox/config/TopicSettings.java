@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.camel.spi.PropertiesSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
@@ -17,8 +16,10 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** A folder's settings, as a source for the placeholders of routes that are checked or tested. */
-public record TopicSettings(Environment environment) implements PropertiesSource {
+/** Reads a folder's settings. */
+public final class TopicSettings {
+
+  private TopicSettings() {}
 
   /**
    * Reads the settings that a process would have in this folder.
@@ -95,15 +96,5 @@ public record TopicSettings(Environment environment) implements PropertiesSource
             .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
             .map(Object::toString)
             .findFirst();
-  }
-
-  @Override
-  public String getName() {
-    return "settings";
-  }
-
-  @Override
-  public String getProperty(String name) {
-    return environment.getProperty(name);
   }
 }

@@ -1,6 +1,7 @@
 package io.twinbox.handler;
 
 import com.google.common.base.Throwables;
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -9,6 +10,7 @@ import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 
@@ -43,6 +45,14 @@ public final class CamelErrors {
       }
     }
     return List.of(new Finding(file, 1, describe(e), remedy(e, example(file))));
+  }
+
+  /** Camel quotes a step with the values of its settings. */
+  static List<Finding> withoutSecrets(CamelContext camel, List<Finding> mistakes) {
+    Secrets secrets = Secrets.of(camel);
+    return mistakes.stream()
+        .map(it -> new Finding(it.file(), it.line(), secrets.hide(it.problem()), it.remedy()))
+        .toList();
   }
 
   static String describe(Throwable e) {

@@ -1,12 +1,17 @@
 package io.twinbox.handler;
 
 import com.google.common.base.Throwables;
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
+import java.io.IOException;
+import java.sql.SQLException;
 import org.apache.camel.AsyncCallback;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
+import org.apache.camel.ValidationException;
 import org.apache.camel.component.jdbc.JdbcEndpoint;
 import org.apache.camel.component.sql.SqlEndpoint;
+import org.apache.camel.http.base.HttpOperationFailedException;
 import org.apache.camel.processor.Enricher;
 import org.apache.camel.processor.SendProcessor;
 import org.apache.camel.support.processor.DelegateAsyncProcessor;
@@ -87,6 +92,7 @@ final class GuardedStep extends DelegateAsyncProcessor {
           });
     }
     if (exchange.getException() != null) {
+      hideSecrets(exchange);
       String step = failedStep(exchange);
       if (step != null) {
         exchange.setProperty(Causes.FAILED_STEP, step);
@@ -97,6 +103,25 @@ final class GuardedStep extends DelegateAsyncProcessor {
     }
     callback.done(synchronously);
     return synchronously;
+  }
+
+  /** Camel quotes a condition, an expression or a URL with the values of its settings. */
+  private static void hideSecrets(Exchange exchange) {
+    Throwable failure = Throwables.getRootCause(exchange.getException());
+    // Their types decide about retries, and their descriptions leave out URLs and values.
+    if (failure instanceof HttpOperationFailedException
+        || failure instanceof IOException
+        || failure instanceof SQLException) {
+      return;
+    }
+    String problem = Causes.describe(exchange.getException());
+    String hidden = Secrets.of(exchange.getContext()).hide(problem);
+    if (!hidden.equals(problem)) {
+      exchange.setException(
+          failure instanceof ValidationException
+              ? new ValidationException(exchange, hidden)
+              : new IllegalArgumentException(hidden));
+    }
   }
 
   private String failedStep(Exchange exchange) {

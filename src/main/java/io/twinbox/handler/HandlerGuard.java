@@ -73,7 +73,10 @@ class HandlerGuard {
       check(route, camel, findings);
       for (ProcessorDefinition<?> step : Steps.withNested(route.getOutputs())) {
         try {
+          SecretUses secrets = new SecretUses(camel, step);
+          secrets.protectUri();
           new TemplateFiles(camel, step, warnings).inline();
+          secrets.checkExpressions(kind);
           steps.check(step);
           StepCheck.configure(step);
         } catch (StartupException e) {
@@ -87,7 +90,7 @@ class HandlerGuard {
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
     }
-    return findings;
+    return CamelErrors.withoutSecrets(camel, findings);
   }
 
   private static String remedy(String problem) {

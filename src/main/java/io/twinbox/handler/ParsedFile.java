@@ -40,7 +40,8 @@ record ParsedFile(
       List<?> text = List.of(source.yaml(), routes(builders.subList(1, builders.size())));
       return new ParsedFile(path, source, builders, MentionedFiles.in(text, camel));
     } catch (Exception | LinkageError | StackOverflowError e) {
-      throw new StartupException(CamelErrors.findings(path.toString(), e));
+      throw new StartupException(
+          CamelErrors.withoutSecrets(camel, CamelErrors.findings(path.toString(), e)));
     }
   }
 
@@ -139,7 +140,8 @@ record ParsedFile(
         builder.addRoutesToCamelContext(camel);
       }
     } catch (Exception | LinkageError e) {
-      throw new StartupException(CamelErrors.findings(path.toString(), e));
+      throw new StartupException(
+          CamelErrors.withoutSecrets(camel, CamelErrors.findings(path.toString(), e)));
     }
   }
 }

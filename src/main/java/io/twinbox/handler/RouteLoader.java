@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Secrets;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
@@ -65,7 +66,7 @@ public class RouteLoader implements CamelContextConfiguration {
   /** The routes that were loaded before keep running if the folder has a mistake. */
   void loadConsumer(CamelContext camel) {
     ConsumerFolder folder = new ConsumerFolder(camel, properties.topicDir());
-    folder.requireSettings(settings);
+    folder.requireSettings(Secrets.of(camel).asEnvironment());
     folder.guard(dataSource, null).forEach(warning -> LOG.warn("{}", warning));
     events.publishEvent(folder);
     folder.start();

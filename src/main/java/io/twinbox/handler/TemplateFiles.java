@@ -123,6 +123,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     try (InputStream in = resource.getInputStream()) {
       String text = keepUnknownPlaceholders(file, TopicFile.read(file, in));
       if (language.equals("simple")) {
+        new SecretUses(camel, step).checkTemplate(text);
         check(file, camel.resolvePropertyPlaceholders(text));
       }
       return text;

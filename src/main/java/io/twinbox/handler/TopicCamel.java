@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Secrets;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.UriPath;
@@ -45,7 +46,6 @@ public final class TopicCamel {
     CamelContext camel = new DefaultCamelContext(beans);
     // Nobody monitors this context, and its MBeans would take much of the time to start it.
     camel.disableJMX();
-    camel.getPropertiesComponent().addPropertiesSource(new TopicSettings(settings));
     setUp(camel, settings);
     setUpForConsumer(camel, settings, database);
     return camel;
@@ -70,6 +70,7 @@ public final class TopicCamel {
   }
 
   static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
+    Secrets.addTo(camel, settings);
     // For the line numbers of routes in Java.
     camel.setSourceLocationEnabled(true);
     Jars.addTo(camel, TopicSettings.folder(settings));

@@ -9,7 +9,10 @@ import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.local.provider.LocalProvider.Request;
 import io.twinbox.testing.Manual;
+import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,11 +25,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.HttpHeaders;
 import org.springframework.util.StringUtils;
 
 /** The recipes for calls, against a service that checks tokens, signatures and rates by itself. */
@@ -85,7 +90,7 @@ class RealServicesTest extends CommandTestBase {
     List<String> steps =
         new ArrayList<>(Manual.block(PAGE, "Sign a webhook", "yaml").lines().toList());
     steps.add(3, Manual.block(PAGE, "A token from a table", "yaml").lines().toList().get(2));
-    steps.add(4, "- setHeader: {name: X-Copy, simple: '${header.Authorization}'}");
+    steps.add(4, "- log: 'The token is ${header.Authorization}'");
     route("call", String.join("\n", steps.subList(parses ? 0 : 2, steps.size())));
     service.answerWith(request -> new Answer(503, "{}"));
     consume("logging.level.root=INFO");
@@ -112,8 +117,58 @@ class RealServicesTest extends CommandTestBase {
         .singleElement()
         .asString()
         .contains("Müller 株");
-    assertThat(service.requests().get(0).headers()).containsEntry("x-copy", "(hidden)");
-    assertThat(log).doesNotContain("hush");
+    assertThat(log).contains("The token is (hidden)").doesNotContain("hush");
+  }
+
+  @Test
+  void aFilterOnAnOutputHeaderChargesNobody() throws IOException {
+    route(
+        "call",
+        """
+        - to: sql:SELECT 'paid'?outputHeader=status
+        - filter: {simple: "${header.status} != 'paid'", steps: [to: '{{provider.url}}/charges']}
+        """);
+    consume("twinbox.consume.max-attempts=1");
+    event("1", "a");
+    eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%variableReceive%'") == 1);
+    assertThat(service.requests()).isEmpty();
+  }
+
+  @Test
+  void secretsFromVariablesAndFilesReachTheServiceAndTheHandlerAsTheyAre(@TempDir Path mounted)
+      throws Exception {
+    String secret = "hush)&a=${x}{{+%41'\"}}hush\\";
+    Files.writeString(mounted.resolve("provider.key"), secret + "\n");
+    jdbc.execute("CREATE TABLE seen (secret text)");
+    route("handle", "- to: sql:INSERT INTO seen VALUES (:#${properties:shop.token})");
+    route(
+        "call",
+        """
+        - setHeader: {name: X-File, simple: '${properties:provider.key}'}
+        - setHeader: {name: X-Variable, constant: '<{{env:SHOP_TOKEN}}>'}
+        - setHeader: {name: X-Simple, simple: '<${env.SHOP_TOKEN}>'}
+        """
+            + SEND.formatted(
+                "?authenticationPreemptive=true&authUsername=a&authPassword=RAW({{env:SHOP_TOKEN}})"));
+    try (TwinboxProcess pod =
+        configure(TwinboxProcess.classes("consume"), "consume")
+            .with("PROVIDER_URL", service.url() + "\n", "SHOP_TOKEN", secret + "\n")
+            .with("SPRING_CONFIG_IMPORT", "configtree:" + mounted + "/")
+            .start()
+            .ready()) {
+      event("1", "a");
+      eventually().untilAsserted(() -> assertThat(count("seen")).as(pod::output).isOne());
+
+      assertThat(jdbc.queryForObject("TABLE seen", String.class)).isEqualTo(secret);
+      assertThat(service.requests().get(0).path()).isEqualTo("/hooks");
+      assertThat(service.requests().get(0).headers())
+          .containsEntry("x-file", secret)
+          .containsEntry("x-variable", "<" + secret + ">")
+          .containsEntry("x-simple", "<" + secret + ">")
+          .containsEntry(
+              "authorization", "Basic " + HttpHeaders.encodeBasicAuth("a", secret, UTF_8));
+      assertThat(pod.output()).doesNotContain("hush");
+    }
   }
 
   @Test

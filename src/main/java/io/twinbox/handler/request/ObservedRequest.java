@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.http.io.support.ClassicResponseBuilder;
 import org.apache.hc.core5.util.Timeout;
 
@@ -36,6 +38,9 @@ public final class ObservedRequest {
   private record Answer(ClassicHttpResponse head, Supplier<String> body) {}
 
   public static final String NAME = "transfer";
+
+  private static final String BASIC_ADVICE =
+      ". If the client id and the secret are right, add the option oauth2BodyAuthentication=true (docs/connect-to-a-service.md#oauth2)";
 
   /** The request of this thread's step. Camel gives the HTTP client no exchange. */
   static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
@@ -84,14 +89,26 @@ public final class ObservedRequest {
    * An interceptor of the HTTP client.
    *
    * @param token null unless the step caches OAuth2 tokens
+   * @param audience null unless the step names one for its OAuth2 tokens
    */
   ClassicHttpResponse execute(
-      ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain, SharedToken token)
+      ClassicHttpRequest request,
+      ExecChain.Scope scope,
+      ExecChain chain,
+      SharedToken token,
+      String audience)
       throws IOException, HttpException {
     // Camel fetches an OAuth2 token from within the request, just before it is sent.
     if (method != null) {
       awaitsToken = true;
-      SharedToken.Fetch fetch = () -> tokenIn(send(request, scope, chain));
+      if (audience != null) {
+        String form =
+            EntityUtils.toString(request.getEntity())
+                + "&audience="
+                + URLEncoder.encode(audience, UTF_8);
+        request.setEntity(new StringEntity(form, ContentType.APPLICATION_FORM_URLENCODED));
+      }
+      SharedToken.Fetch fetch = () -> tokenIn(request, send(request, scope, chain));
       tokenResponse = token == null ? fetch.run() : token.get(fetch);
       awaitsToken = false;
       return ClassicResponseBuilder.create(200)
@@ -111,11 +128,15 @@ public final class ObservedRequest {
     return answer.head;
   }
 
-  private static String tokenIn(Answer answer) throws IOException {
+  private static String tokenIn(ClassicHttpRequest request, Answer answer) throws IOException {
     if (answer.head.getCode() != 200) {
+      boolean refusesBasic =
+          request.containsHeader("Authorization")
+              && (answer.head.getCode() == 401 || answer.body.get().contains("invalid_client"));
       throw new IOException(
           HttpFailure.describe(asFailure(answer.head, answer.body.get()))
-              .replace("The service", "The token endpoint"));
+                  .replace("The service", "The token endpoint")
+              + (refusesBasic ? BASIC_ADVICE : ""));
     }
     return answer.body.get();
   }

@@ -1,5 +1,6 @@
 package io.twinbox.handler.request;
 
+import io.twinbox.config.Secrets;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.template.Format;
 import io.twinbox.handler.template.Json;
@@ -47,6 +48,9 @@ final class RequestValues {
   }
 
   private void prepare(String name, ExpressionDefinition value, boolean isOfKey) {
+    if (isOfKey) {
+      Secrets.of(camel).keepLineBreaks(Steps.text(value));
+    }
     Format format = Assignments.urlFormat(name);
     if (value instanceof MethodCallExpression bean) {
       if ("java.net.URLEncoder".equals(bean.getBeanTypeName())) {
@@ -76,6 +80,9 @@ final class RequestValues {
   private void prepareBody(ExpressionDefinition value, boolean isOfKey) {
     if (Steps.text(value).isEmpty()) {
       return;
+    }
+    if (isOfKey) {
+      Secrets.of(camel).keepLineBreaks(Steps.text(value));
     }
     String outline = assignments.outline(value);
     boolean hasFormat = formatOfBody(outline) != null;

@@ -1,9 +1,14 @@
 package io.twinbox.handler.request;
 
 import com.google.common.collect.Maps;
+import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
 import io.twinbox.errors.StartupException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
@@ -18,7 +23,7 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Camel's HTTP component, with observed requests, a {@link SharedToken} and two further options.
+ * Camel's HTTP component, with observed requests, a {@link SharedToken} and three further options.
  */
 @Component("http,https")
 final class WatchedClient extends HttpComponent {
@@ -61,16 +66,34 @@ final class WatchedClient extends HttpComponent {
     };
   }
 
-  /** Turns Camel's cache of tokens off, unless the step has a client that we cannot observe. */
+  /** Only the configurer gets the passwords, so they are in no URI that Camel could show. */
   @Override
   protected HttpClientConfigurer createHttpClientConfigurer(
       Map<String, Object> parameters, boolean secure) throws Exception {
-    Object caches = parameters.containsKey("clientBuilder") ? null : parameters.remove(CACHES);
-    HttpClientConfigurer configurer = super.createHttpClientConfigurer(parameters, secure);
-    if (caches != null) {
-      parameters.put(CACHES, caches);
+    Map<String, Object> options = new HashMap<>(Maps.transformValues(parameters, this::password));
+    if (!options.containsKey("clientBuilder")) {
+      // Camel's cache of tokens is only for a client that we cannot observe.
+      options.replace(CACHES, false);
     }
+    // Camel joins the form for an OAuth2 token without encoding it.
+    options.computeIfPresent("oauth2Scope", (name, scope) -> scope.toString().replace(' ', '+'));
+    if (getParameter(options, "oauth2BodyAuthentication", Boolean.class, false)) {
+      for (String field : List.of("oauth2ClientId", "oauth2ClientSecret")) {
+        options.computeIfPresent(
+            field, (name, value) -> URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
+      }
+    }
+    HttpClientConfigurer configurer = super.createHttpClientConfigurer(options, secure);
+    parameters.keySet().retainAll(options.keySet());
     return configurer;
+  }
+
+  private Object password(Object option) {
+    return option instanceof String text && text.startsWith(Secrets.STAND_IN)
+        ? getCamelContext()
+            .getPropertiesComponent()
+            .parseUri(text.substring(Secrets.STAND_IN.length()))
+        : option;
   }
 
   /** A configurer would not reach the client that fetches OAuth2 tokens. */
@@ -79,11 +102,12 @@ final class WatchedClient extends HttpComponent {
       String uri, Map<String, Object> parameters, Map<String, Object> options) {
     SharedToken token =
         getParameter(parameters, CACHES, Boolean.class, false) ? token(parameters) : null;
+    String audience = getAndRemoveParameter(parameters, "oauth2Audience", String.class);
     return super.createHttpClientBuilder(uri, parameters, options)
         .addExecInterceptorFirst(
             ObservedRequest.NAME,
             (request, scope, chain) ->
-                ObservedRequest.CURRENT.get().execute(request, scope, chain, token))
+                ObservedRequest.CURRENT.get().execute(request, scope, chain, token, audience))
         .addExecInterceptorBefore(
             ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
         .addExecInterceptorAfter(

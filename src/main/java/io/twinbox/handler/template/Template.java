@@ -1,6 +1,7 @@
 package io.twinbox.handler.template;
 
 import com.google.common.base.Suppliers;
+import io.twinbox.config.Secrets;
 import io.twinbox.handler.template.Piece.Own;
 import io.twinbox.handler.template.Piece.Value;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ public final class Template extends ExpressionAdapter {
   /** What comes from the route or its settings instead of the message. */
   private static final Pattern SETTING =
       Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
+
+  /** Camel reads an environment variable itself, so {@link Secrets} does not see it. */
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(sys)?env[.:]");
 
   /** Matches one call of URLEncoder. */
   private static final Pattern ENCODER =
@@ -83,6 +87,11 @@ public final class Template extends ExpressionAdapter {
 
   private static Object value(Node node, Exchange exchange) {
     Object value = node.expression.evaluate(exchange, Object.class);
+    if (value instanceof String text
+        && VARIABLE.matcher(node.source).lookingAt()
+        && !Texts.of(exchange).buildsKey()) {
+      value = Secrets.withoutLineBreak(text);
+    }
     if (ENCODER.matcher(node.source).matches()) {
       return Texts.of(exchange).encoded(value);
     }

@@ -315,6 +315,29 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
+  void theFormForAnOauth2TokenIsEncodedAndCanNameAnAudience() {
+    call(
+        CHARGE
+            + oauth2()
+            + "&oauth2BodyAuthentication=true&oauth2Scope=a:b c&oauth2Audience=RAW(urn:a+b)",
+        Map.of());
+
+    assertThat(provider.requests()).map(it -> it.path()).containsExactly("/token", "/charges");
+    assertThat(provider.requests().get(0).body())
+        .isEqualTo(
+            "grant_type=client_credentials&scope=a:b+c&client_id=shop&client_secret=s%2Bcret&audience=urn%3Aa%2Bb");
+  }
+
+  @Test
+  void anIssuerThatRefusesBasicAuthenticationGetsTheSecretUnencodedAndTheErrorSaysWhatToDo() {
+    provider.answerWith(request -> new Answer(401, "{\"error\": \"invalid_client\"}"));
+
+    assertThat(failure(CHARGE + oauth2() + "&oauth2Scope=refused"))
+        .hasMessageContaining("oauth2BodyAuthentication=true");
+    assertThat(request().headers()).containsEntry("authorization", "Basic c2hvcDpzK2NyZXQ=");
+  }
+
+  @Test
   void allCallsAndPathsShareOneOauth2TokenUntilItIsRevoked() {
     AtomicInteger issued = new AtomicInteger();
     AtomicInteger valid = new AtomicInteger(1);

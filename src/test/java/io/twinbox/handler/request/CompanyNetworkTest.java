@@ -72,9 +72,9 @@ class CompanyNetworkTest extends TwinboxTest {
                   "PROVIDER_URL",
                   "https://127.0.0.1:" + port,
                   "PROVIDER_PASSWORD",
-                  "hush",
+                  "hush)&hush=${x}{{\n",
                   "PROXY_PASSWORD",
-                  "hush",
+                  "hush\n",
                   "TWINBOX_CONSUME_REPEAT_CALL",
                   "0s")
               .start()

@@ -1,0 +1,212 @@
+package io.twinbox.config;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.twinbox.errors.StartupException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.component.properties.DefaultPropertiesParser;
+import org.apache.camel.component.properties.EnvPropertiesFunction;
+import org.apache.camel.component.properties.PropertiesComponent;
+import org.apache.camel.component.properties.PropertiesLookup;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.PlaceholderResolutionException;
+import org.springframework.util.PropertyPlaceholderHelper;
+
+/**
+ * Resolves the settings of routes. Any value from outside the properties files may be a secret, so
+ * it loses its final line break, and neither Spring nor Camel interprets its characters.
+ */
+public final class Secrets extends DefaultPropertiesParser {
+
+  /** A value from outside the properties files, and the setting through which a route gets it. */
+  public record Value(String setting, String text, boolean isSecret) {}
+
+  /** In an option of an HTTP step, this prefix and a setting's name stand for a password. */
+  public static final String STAND_IN = "twinbox-setting-";
+
+  /** Matches the use of a setting. The groups are its name with and without the prefix env. */
+  public static final Pattern USE =
+      Pattern.compile("(?:\\{\\{\\??|\\$\\{properties:)((?:env:)?([\\w.-]+))");
+
+  private static final Pattern SECRET_NAME =
+      Pattern.compile("(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z])");
+
+  /** Events are stored under some of these values, so they must never be read differently. */
+  private static final Pattern OWN_NAME =
+      Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
+
+  private static final Pattern REFERENCE =
+      Pattern.compile("[${]\\{(?:\\??([\\w.-]{2,})(?=[:($].*}|}))?");
+  private static final Pattern USUAL_NAME =
+      Pattern.compile("env|sys|[a-z-]{2,}\\.[\\w.-]+|[A-Z][A-Z\\d_]{2,}");
+
+  private static final PropertyPlaceholderHelper SPRING =
+      new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
+
+  // Unicode reserves these for internal use. They mask a value while its surroundings are parsed.
+  private static final char OPEN = 0xFDD0;
+  private static final char CLOSE = 0xFDD1;
+  private static final char BACKSLASH = 0xFDD2;
+
+  /** A shorter secret would also match ordinary words of an error. */
+  private static final int MIN_HIDDEN_LENGTH = 6;
+
+  private final ConfigurableEnvironment settings;
+  private final Map<String, Value> values = new ConcurrentHashMap<>();
+  private final Set<String> unchanged = ConcurrentHashMap.newKeySet();
+
+  private Secrets(PropertiesComponent properties, Environment settings) {
+    super(properties);
+    this.settings = (ConfigurableEnvironment) settings;
+  }
+
+  public static void addTo(CamelContext camel, Environment settings) {
+    PropertiesComponent properties = (PropertiesComponent) camel.getPropertiesComponent();
+    Secrets secrets = new Secrets(properties, settings);
+    properties.setPropertiesParser(secrets);
+    properties.addPropertiesFunction(
+        new EnvPropertiesFunction() {
+          @Override
+          public String apply(String use) {
+            String name = use.split(":", 2)[0];
+            String value = super.apply(name);
+            return value == null ? super.apply(use) : secrets.mask(name, name, value);
+          }
+        });
+  }
+
+  public static Secrets of(CamelContext camel) {
+    return (Secrets) ((PropertiesComponent) camel.getPropertiesComponent()).getPropertiesParser();
+  }
+
+  public static String withoutLineBreak(String value) {
+    return CharMatcher.anyOf("\r\n").trimTrailingFrom(value);
+  }
+
+  /** Returns the settings as routes get them. Spring's errors would quote a secret with `${`. */
+  public Environment asEnvironment() {
+    return new AbstractEnvironment(settings.getPropertySources()) {
+      @Override
+      public String getProperty(String name, String otherwise) {
+        try {
+          return unmask(Objects.toString(customLookup(name), otherwise));
+        } catch (IllegalArgumentException e) {
+          throw new StartupException(
+              e.getMessage(), "Correct the reference, or write the value itself.");
+        }
+      }
+    };
+  }
+
+  /** Is called for each expression that goes into an idempotency key, which must never change. */
+  public void keepLineBreaks(String expression) {
+    USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
+  }
+
+  /** Returns the values that a resolved text contains. */
+  public List<Value> in(String text) {
+    return values.values().stream()
+        .filter(value -> !value.text.isEmpty() && text.contains(value.text))
+        .toList();
+  }
+
+  /** Replaces each secret in an error's text with the name of its setting. */
+  public String hide(String error) {
+    String hidden = error;
+    for (Value value : values.values()) {
+      List<String> words = Splitter.onPattern("\\W+").omitEmptyStrings().splitToList(value.text);
+      if (String.join("", words).length() >= MIN_HIDDEN_LENGTH
+          && (value.isSecret || REFERENCE.matcher(value.text).find())) {
+        // The error may have encoded or dropped the characters between the words.
+        String forms =
+            Pattern.quote(value.text) + "|" + String.join("(?:%(?:25)?\\p{XDigit}{2}|\\W)*", words);
+        hidden = hidden.replaceAll(forms, Matcher.quoteReplacement("{{" + value.setting + "}}"));
+      }
+    }
+    return hidden;
+  }
+
+  @Override
+  public String parseUri(
+      String text, PropertiesLookup lookup, boolean defaults, boolean optionals, boolean nested) {
+    try {
+      String masked = super.parseUri(text, lookup, defaults, optionals, nested);
+      if (masked != null && masked.indexOf(BACKSLASH) >= 0) {
+        // Camel goes on to drop a backslash before two braces, and one of the last two characters.
+        masked =
+            masked
+                .replaceAll("%c(?=[{%c]{2}|[}%c]{2})".formatted(BACKSLASH, OPEN, CLOSE), "$0$0")
+                .replaceFirst(BACKSLASH + "(?=(?s).?\\z)", "$0$0");
+      }
+      return masked == null ? null : unmask(masked);
+    } catch (IllegalArgumentException e) {
+      // Camel quotes the text with the values that it has put in so far.
+      String problem = String.valueOf(e.getMessage());
+      throw new IllegalArgumentException(
+          hide(problem.replaceFirst("(?s)(?<=text: |input: ).*", Matcher.quoteReplacement(text))));
+    }
+  }
+
+  @Override
+  public String customLookup(String name) {
+    if (OWN_NAME.matcher(name).matches()) {
+      return settings.getProperty(name);
+    }
+    try {
+      String value = find(name, name);
+      return value == null ? null : SPRING.replacePlaceholders(value, other -> find(name, other));
+    } catch (PlaceholderResolutionException e) {
+      throw new IllegalArgumentException(
+          "The value of %s refers to a setting that is missing, or to itself".formatted(name));
+    }
+  }
+
+  /** Returns the value of the setting, or of another name that the setting refers to. */
+  private String find(String setting, String name) {
+    Object value = null;
+    // The first source may be Spring Boot's view of all others, so it does not tell the origin.
+    for (PropertySource<?> source : settings.getPropertySources()) {
+      Object own = source.getProperty(name);
+      value = value == null ? own : value;
+      if (own != null && own.equals(value) && source instanceof OriginTrackedMapPropertySource) {
+        return own.toString();
+      }
+    }
+    return value == null ? null : mask(setting, name, value.toString());
+  }
+
+  private String mask(String setting, String name, String value) {
+    String text = unchanged.contains(setting) ? value : withoutLineBreak(value);
+    String names = setting + " " + name;
+    values.put(names, new Value(setting, text, SECRET_NAME.matcher(names).find()));
+    return refersToSettings(text)
+        ? text
+        : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);
+  }
+
+  /** Whether the value has placeholders, and each of them has what can be a setting's name. */
+  private boolean refersToSettings(String value) {
+    List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
+    return !names.isEmpty()
+        && names.stream()
+            .allMatch(
+                name ->
+                    name != null
+                        && (USUAL_NAME.matcher(name).matches() || settings.containsProperty(name)));
+  }
+
+  private static String unmask(String text) {
+    return text.replace(OPEN, '{').replace(CLOSE, '}').replace(BACKSLASH, '\\');
+  }
+}

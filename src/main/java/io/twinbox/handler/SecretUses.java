@@ -1,0 +1,158 @@
+package io.twinbox.handler;
+
+import io.twinbox.config.Secrets;
+import io.twinbox.config.Secrets.Value;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.Assignments;
+import io.twinbox.handler.template.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.EnrichDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ToDefinition;
+import org.apache.camel.model.language.ExpressionDefinition;
+
+/**
+ * Keeps {@link Secrets} out of the syntax of a step. A password is taken out of its URI. Anywhere
+ * else, a secret is refused if the text around it would give one of its characters a meaning.
+ */
+record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
+
+  private static final Pattern PASSWORD =
+      Pattern.compile(
+          "([?&]\\s*(?:authPassword|authUsername|proxyAuthPassword|oauth2ClientSecret)=)(RAW[({])?\\{\\{((?:env:)?[\\w.-]+)}}[)}]?(?=\\s*(?:&|$))");
+
+  /** Matches a value that somebody has already encoded for a URL. */
+  private static final Pattern ENCODED =
+      Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
+
+  private static final List<Place> IN_SIMPLE = List.of(Place.SIMPLE, Place.FUNCTION, Place.QUOTES);
+
+  /** Where a value can be, by the text before it, and what has a meaning there. */
+  private enum Place {
+    URI(".*", "\\{\\{|}}|@@\\["),
+    RAW(".*=RAW[({][^&]*", "\\)&|%25|\\$simple\\{|\\p{Cntrl}"),
+    RAW_IN_BRACES(".*=RAW\\{[^&]*", "}&"),
+    OPTION(".*[?&][^&=]*=(?!RAW[({])[^&]*", "[&+\\p{Cntrl}]|%\\p{XDigit}{2}|^RAW[({]"),
+    PATH("[^?=]*/[^?=]*", "[?\\[\\]\\p{Cntrl}]|%\\p{XDigit}{2}|^/|&$"),
+    FIELD("(.*[?&])?[^&=]*=[^&]*", "[&+]|%\\p{XDigit}{2}"),
+    JSON_STRING("[^\"]*+(\"[^\"]*+\"[^\"]*+)*+\"[^\"]*+", "[\"\\\\]"),
+    SIMPLE(".*", "\\$(simple)?\\{|\\\\[nrt}]|\\\\\\\\$"),
+    FUNCTION(".*\\$\\{(?:[^{}]|\\{[^{}]*+}|\\{\\{[^{}]*+}})*+", "[,'\"}]"),
+    QUOTES(".*[\\s(=,]'", "'");
+
+    private final String before;
+    private final String syntax;
+
+    Place(String before, String syntax) {
+      this.before = before;
+      this.syntax = syntax;
+    }
+
+    /** Camel decodes an option twice, so encoding has never protected & and + there. */
+    boolean isEncoded(String value) {
+      return ENCODED.matcher(value).matches() && !(this == OPTION && value.matches(".*%2[6B].*"));
+    }
+
+    boolean changes(String textBefore, Value value) {
+      // Other settings may be written for their place, such as a list of arguments.
+      return (value.isSecret() || this == URI || this == RAW)
+          && Pattern.compile(syntax).matcher(value.text()).find()
+          && !isEncoded(value.text())
+          && textBefore.matches("(?s)" + before);
+    }
+  }
+
+  /** Has to run before anything else resolves the step's URI. */
+  void protectUri() {
+    if (step instanceof ToDefinition to && to.getUri() != null) {
+      to.setUri(protect(to.getUri()));
+    } else if (step instanceof EnrichDefinition enrich && !Steps.text(enrich).isEmpty()) {
+      enrich.getExpression().setExpression(protect(enrich.getExpression().getExpression()));
+    }
+  }
+
+  private String protect(String written) {
+    if (!Steps.name(written.split("\\?", 2)[0], camel).startsWith("http")) {
+      check(written, List.of(Place.URI, Place.RAW, Place.QUOTES), List.of());
+      return written;
+    }
+    String uri =
+        PASSWORD
+            .matcher(written)
+            .replaceAll(
+                use -> {
+                  String password = resolve(use.group(3));
+                  boolean isOpaque =
+                      Secrets.of(camel).in(password).stream()
+                              .anyMatch(value -> value.text().equals(password))
+                          && (use.group(2) != null || !Place.OPTION.isEncoded(password));
+                  return isOpaque ? "$1" + Secrets.STAND_IN + "$3" : "$0";
+                });
+    check(
+        uri,
+        List.of(Place.URI, Place.RAW, Place.RAW_IN_BRACES, Place.OPTION, Place.PATH),
+        List.of());
+    return uri;
+  }
+
+  void checkTemplate(String text) {
+    check(text, IN_SIMPLE, List.of());
+  }
+
+  void checkExpressions(RouteFile file) {
+    for (ExpressionDefinition expression : Steps.expressions(step)) {
+      check(
+          Steps.text(expression),
+          "simple".equals(expression.getLanguage()) ? IN_SIMPLE : List.of(),
+          file == RouteFile.CALL ? placesInRequest(expression) : List.of());
+    }
+  }
+
+  private List<Place> placesInRequest(ExpressionDefinition expression) {
+    if (Steps.assignments(step).entrySet().stream()
+        .anyMatch(
+            set -> set.getValue() == expression && Assignments.urlFormat(set.getKey()) != null)) {
+      return List.of(Place.PATH, Place.FIELD);
+    }
+    String text = Steps.text(expression);
+    if (Steps.body(step).contains(expression) && text.matches("(?s)[\\w.\\[\\]-]+=.*")) {
+      return List.of(Place.FIELD);
+    }
+    return Json.begins(text) ? List.of(Place.JSON_STRING) : List.of();
+  }
+
+  /**
+   * @param inStep matter only for {{name}}, which Camel replaces before it parses the step
+   */
+  private void check(String text, List<Place> inStep, List<Place> inRequest) {
+    for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {
+      List<Place> places = new ArrayList<>(inRequest);
+      places.addAll(use.group().startsWith("{{") ? inStep : List.of());
+      String resolved = resolve(use.group(1));
+      for (Value value : Secrets.of(camel).in(resolved)) {
+        String before =
+            text.substring(0, use.start()) + resolved.substring(0, resolved.indexOf(value.text()));
+        if (places.stream().anyMatch(place -> place.changes(before, value))) {
+          throw new StartupException(
+              Finding.at(
+                  step,
+                  "The value of %s has characters with a special meaning in this place, so it would not arrive as it is"
+                      .formatted(use.group(1)),
+                  "Write ${properties:%s} in a header, in `map` or as an SQL parameter (docs/connect-to-a-service.md#special-characters-in-secrets)."
+                      .formatted(use.group(2))));
+        }
+      }
+    }
+  }
+
+  /** A missing setting is reported by other checks. */
+  private String resolve(String setting) {
+    return camel.getPropertiesComponent().resolveProperty(setting).orElse("");
+  }
+}
