@@ -253,6 +253,9 @@ record TypedValues(
   /** A string with a time zone too many or too few is left to a CAST, if there is one. */
   private Object time(int i, String type, String text) throws SQLException {
     if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
+      if (text.strip().matches("0|\\d{9,13}(\\.\\d+)?")) {
+        throw rejected(i, "is a number and not a time", "For Unix seconds, write to_timestamp(%s)");
+      }
       throw rejected(
           i,
           "is not a date such as 2026-04-03, so day and month could be swapped",
