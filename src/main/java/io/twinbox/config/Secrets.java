@@ -39,8 +39,13 @@ public final class Secrets extends DefaultPropertiesParser {
   public static final Pattern USE =
       Pattern.compile("(?:\\{\\{\\??|\\$\\{properties:)((?:env:)?([\\w.-]+))");
 
+  /** Matches a value that somebody has already encoded for a URL. */
+  public static final Pattern ENCODED =
+      Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
+
   private static final Pattern SECRET_NAME =
-      Pattern.compile("(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z])");
+      Pattern.compile(
+          "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
   /** Events are stored under some of these values, so they must never be read differently. */
   private static final Pattern OWN_NAME =

@@ -27,10 +27,6 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
       Pattern.compile(
           "([?&]\\s*(?:authPassword|authUsername|proxyAuthPassword|oauth2ClientSecret)=)(RAW[({])?\\{\\{((?:env:)?[\\w.-]+)}}[)}]?(?=\\s*(?:&|$))");
 
-  /** Matches a value that somebody has already encoded for a URL. */
-  private static final Pattern ENCODED =
-      Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
-
   private static final List<Place> IN_SIMPLE = List.of(Place.SIMPLE, Place.FUNCTION, Place.QUOTES);
 
   /** Where a value can be, by the text before it, and what has a meaning there. */
@@ -56,7 +52,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
 
     /** Camel decodes an option twice, so encoding has never protected & and + there. */
     boolean isEncoded(String value) {
-      return ENCODED.matcher(value).matches() && !(this == OPTION && value.matches(".*%2[6B].*"));
+      return Secrets.ENCODED.matcher(value).matches()
+          && !(this == OPTION && value.matches(".*%2[6B].*"));
     }
 
     boolean changes(String textBefore, Value value) {

@@ -1,5 +1,6 @@
 package io.twinbox.handler.call;
 
+import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
 import io.twinbox.handler.ConsumerFolder;
 import java.security.GeneralSecurityException;
@@ -23,7 +24,9 @@ final class CallSettings {
   /** Matches a setting's name, and the start of an expression that completes the name. */
   private static final Pattern USE =
       Pattern.compile(
-          "(?:(?<!\\\\)\\{\\{[?!]*(?:env:|sys:)?|\\{(?:properties(?:Exist)?|sysenv|env|sys)[.:]!?)([\\w.-]+)(?=(\\{\\{|\\$\\{)?)");
+          "(?:"
+              + Secrets.STAND_IN
+              + "(?:env:)?|(?<!\\\\)\\{\\{[?!]*(?:env:|sys:)?|\\{(?:properties(?:Exist)?|sysenv|env|sys)[.:]!?)([\\w.-]+)(?=(\\{\\{|\\$\\{)?)");
 
   private static final Pattern SSL_BUNDLE = Pattern.compile("sslBundle=([\\w.-]+)");
 

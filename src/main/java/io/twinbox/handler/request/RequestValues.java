@@ -22,6 +22,8 @@ import org.apache.camel.support.builder.ExpressionBuilder;
 final class RequestValues {
 
   private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
+  private static final Pattern KEY_FIELD =
+      Pattern.compile(Texts.KEY_NAME + "[\\s\"':,=>]+[^,&\"<]*");
   private static final Pattern MAY_BE_JSON = Pattern.compile("(?s)\\{.*}|\\[.*]|\".*\"");
 
   private final CamelContext camel;
@@ -84,6 +86,10 @@ final class RequestValues {
     if (isOfKey) {
       Secrets.of(camel).keepLineBreaks(Steps.text(value));
     }
+    KEY_FIELD
+        .matcher(Steps.text(value))
+        .results()
+        .forEach(field -> Secrets.of(camel).keepLineBreaks(field.group()));
     String outline = assignments.outline(value);
     boolean hasFormat = formatOfBody(outline) != null;
     if (hasFormat) {

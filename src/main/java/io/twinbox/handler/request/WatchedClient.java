@@ -79,13 +79,19 @@ final class WatchedClient extends HttpComponent {
     options.computeIfPresent("oauth2Scope", (name, scope) -> scope.toString().replace(' ', '+'));
     if (getParameter(options, "oauth2BodyAuthentication", Boolean.class, false)) {
       for (String field : List.of("oauth2ClientId", "oauth2ClientSecret")) {
-        options.computeIfPresent(
-            field, (name, value) -> URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
+        options.computeIfPresent(field, (name, value) -> formValue(value.toString()));
       }
     }
     HttpClientConfigurer configurer = super.createHttpClientConfigurer(options, secure);
     parameters.keySet().retainAll(options.keySet());
     return configurer;
+  }
+
+  /** With 0.8.0, teams had to encode a secret themselves, and such secrets keep working. */
+  private static String formValue(String value) {
+    return Secrets.ENCODED.matcher(value).matches()
+        ? value
+        : URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   private Object password(Object option) {

@@ -174,9 +174,9 @@ class RandomSecretsTest extends CallRouteFixture {
 
   @Test
   void variablesThatAreWrittenForAUrlKeepTheirMeaning() {
-    variables.putAll(Map.of("SHOP_KEY", "a%40b", "SHOP_QUERY", "b=1&c=2"));
-    call(CHARGE + "?a={{shop.key}}&{{shop.query}}", Map.of());
-    assertThat(request().path()).isEqualTo("/charges?a=a%40b&b=1&c=2");
+    variables.putAll(Map.of("SHOP_KEY", "a%40b", "SHOP_QUERY", "b=1&c=2", "TOKEN_PATH", "/t"));
+    call(CHARGE + "{{token.path}}?a={{shop.key}}&{{shop.query}}", Map.of());
+    assertThat(request().path()).isEqualTo("/charges/t?a=a%40b&b=1&c=2");
   }
 
   @Test
@@ -184,6 +184,29 @@ class RandomSecretsTest extends CallRouteFixture {
     variables.put("SHOP_NAME", "a\n");
     call("- setHeader: {name: Idempotency-Key, simple: '{{shop.name}}/1'}\n" + CHARGE, Map.of());
     assertThat(request().key()).isEqualTo("afa7b903ce41d5d245d7ac3f7a742744");
+  }
+
+  @Test
+  void anIdempotencyKeyInTheBodyKeepsItsLineBreakButTheSecretBesideItDoesNot() {
+    variables.putAll(Map.of("SHOP_NAME", "a\n", "SHOP_KEY", "b\n"));
+
+    call(
+        "- setBody: {simple: '${map(idempotency_key, ${properties:shop.name}, a, ${properties:shop.key})}'}\n"
+            + CHARGE,
+        Map.of());
+
+    assertThat(request().body()).isEqualTo("{\"idempotency_key\":\"a\\n\",\"a\":\"b\"}");
+  }
+
+  @Test
+  void anOAuth2SecretThatIsEncodedAlreadyKeepsWorking() throws Exception {
+    send(
+        CHARGE
+            + Manual.block("connect-to-a-service", "OAuth2", "")
+            + "&oauth2BodyAuthentication=true",
+        "a%2Bb");
+
+    assertThat(received()).contains("a+b");
   }
 
   /** Returns the error, or null. */
