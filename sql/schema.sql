@@ -1387,9 +1387,9 @@ FROM twinbox_pause AS p;
 --   Defined in V29.
 
 -- twinbox_error_kind(error text) RETURNS bigint
---   A hash of what errors of one cause have in common: the line of the route, the status of a call, and the text without
---   ids, numbers and times.
---   Defined in V20.
+--   A hash of what errors of one cause have in common: the line of the route, the status or host of a call, and the text
+--   without ids, numbers and times.
+--   Defined in V20, V51.
 
 -- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
 --   Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
@@ -1446,7 +1446,7 @@ FROM twinbox_pause AS p;
 --   The operations that are safe for a failure, the usual one first, and how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
 --   The operations that are safe for a failure, given what transactional_inbox_call says about its call.
---   Defined in V20, V26, V38, V42.
+--   Defined in V20, V26, V38, V42, V51.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   As twinbox_readings, but fails if an id is ambiguous.

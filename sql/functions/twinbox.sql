@@ -454,7 +454,7 @@ AS $$
 $$;
 
 -- ==== twinbox_error_kind
--- A hash of what errors of one cause have in common: the line of the route, the status of a call, and the text without
+-- A hash of what errors of one cause have in common: the line of the route, the status or host of a call, and the text without
 -- ids, numbers and times.
 
 CREATE OR REPLACE FUNCTION twinbox_error_kind(error text)
@@ -463,6 +463,7 @@ LANGUAGE sql
 IMMUTABLE
 RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || coalesce(substring(error FROM 'answered \d+'), '')
+                        || coalesce(substring(error FROM 'postponed, because \S+'), '')
                         || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
 
 -- ==== twinbox_extend_doubt
@@ -805,6 +806,8 @@ AS $$
     (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'They arrived without a key. Assign one and replay them, or discard those whose event is applied.'),
     (5, state = 'failing' AND call_state IN ('unknown', 'unknown, partly done'), 'inbox-replay, call-answer',
         'Their calls may have taken effect. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
+    (5, state = 'failing' AND call_state = 'not carried out', 'inbox-replay, call-repeat, inbox-discard',
+        'None of their calls was made, and they are retried automatically. A replay retries them now, unless their host is paused. To end such a pause early, restart consume. If the service repeats an old error for the idempotency key, use a new one.'),
     (7, state = 'dead', 'inbox-replay, inbox-discard', 'The handler has failed too many times. Fix it or its data, then replay them.'),
     (8, true, 'inbox-replay, inbox-discard', 'They are tried again by themselves, with growing pauses. A replay tries them now.')
     UNION ALL

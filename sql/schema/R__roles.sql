@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V50. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V51. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -152,7 +152,7 @@ BEGIN
     TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
-  GRANT SELECT ON twinbox_database TO twinbox_reconcile;
+  GRANT SELECT ON twinbox_database, twinbox_restore TO twinbox_reconcile;
   GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;

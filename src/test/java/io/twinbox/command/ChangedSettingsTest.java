@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
@@ -103,6 +104,13 @@ class ChangedSettingsTest extends CommandTestBase {
     assertThat(provider.requests()).extracting(Request::key).containsExactly("recent");
     assertThat(rows("audit --ids=recent", "action")).containsExactly("call_same_account");
     assertThat(rows("failures", "repairs")).noneMatch(repairs -> repairs.contains("same-account"));
+  }
+
+  @Test
+  void aSecretThatJavaCouldNotDecodeStopsTheStart() {
+    assertThatThrownBy(() -> deploy("/main", "hush\uFFFD"))
+        .hasStackTraceContaining("provider.key has characters")
+        .hasMessageNotContaining("hush");
   }
 
   @Test

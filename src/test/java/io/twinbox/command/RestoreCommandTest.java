@@ -36,7 +36,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
 
     assertThat(repair("restore"))
         .contains("The hold has ended", "--consumer=charges", "reconcile --from=");
-    assertThat(repair("restore")).contains("nothing to do", "call-settle");
+    assertThat(repair("restore")).contains("not on hold", "call-settle");
     assertThat(metric("hold", "age_seconds")).containsExactly("0");
     assertThat(calls()).containsExactly("lost recent");
     assertThat(rows("failures", "advice"))

@@ -72,7 +72,7 @@ final class RestoreAdvice {
     for (Map<String, Object> row :
         database.jdbc().queryForList(LostEvents.statement("scheduled"), Map.of())) {
       steps.add(
-          "Scheduled events of %s that may have been emitted before: %,d. Each of their calls becomes a dead letter when it is due, so run doubts again until %s. If their handlers schedule further events, each such chain stays in doubt up to and including its first event that is due after %s. That time moves if a call turns out to have been made, or if a message waits for more than a day (docs/restore.md#scheduled-events)."
+          "Scheduled events of %s that may have been emitted before: %,d. Each of their calls becomes a dead letter when it is due, and the last is due at %s. Run doubts whenever you get such a dead letter. If their handlers schedule further events, each such chain stays in doubt up to and including its first event that is due after %s. That time moves if a call turns out to have been made, or if a message waits for more than a day (docs/restore.md#scheduled-events)."
               .formatted(
                   row.get("topic_name"),
                   (Long) row.get("events"),

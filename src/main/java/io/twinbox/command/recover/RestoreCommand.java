@@ -75,7 +75,7 @@ public final class RestoreCommand implements Callable<Integer> {
           both.stream().filter(it -> it.hold() != null || it == named).toList();
       if (held.isEmpty()) {
         say(
-            "The database is not on hold, so there is nothing to do. If you did restore it, check that you are connected to the restored database, and add --backup.");
+            "The database is not on hold, so restore changes nothing. If you have restored it and have not run restore yet, check that you are connected to the restored database, and add --backup.");
         advice.settleCalls(inbox, false);
       } else if (nothingLost) {
         for (RestoredDatabase database : held) {

@@ -2,6 +2,7 @@ package io.twinbox.handler.call;
 
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.errors.StartupException;
 import io.twinbox.handler.ConsumerFolder;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -63,8 +64,18 @@ final class CallSettings {
       camel
           .getPropertiesComponent()
           .resolveProperty(name)
-          .ifPresent(value -> values.put(SettingNames.variable(name), value));
+          .ifPresent(value -> values.put(SettingNames.variable(name), requireDecoded(name, value)));
     }
+  }
+
+  /** Java replaces the bytes that it cannot decode, so the service would get another value. */
+  private static String requireDecoded(String name, String value) {
+    if (value.contains("\uFFFD")) {
+      throw new StartupException(
+          "The value of %s has characters that Java could not decode".formatted(name),
+          "Write it in UTF-8, and set a UTF-8 locale, such as LC_ALL=C.UTF-8.");
+    }
+    return value;
   }
 
   private List<String> namesBeginningWith(String prefix) {

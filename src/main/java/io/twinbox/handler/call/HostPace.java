@@ -4,6 +4,7 @@ import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ final class HostPace {
 
   private Instant lastSuccess = Instant.MIN;
   private Instant nextProbe = Instant.MIN;
-  private Instant loggedPauseEnds = Instant.MIN;
+  private Instant pausedUntil = Instant.MIN;
 
   boolean isUnavailable() {
     return failing.size() >= OUTAGE_THRESHOLD;
@@ -98,14 +99,23 @@ final class HostPace {
     Instant end =
         askedToWait.values().stream().sorted().toList().get(askedToWait.size() - PAUSE_THRESHOLD);
     limit.pauseUntil(end);
-    if (now.isAfter(loggedPauseEnds)) {
-      loggedPauseEnds = end;
+    boolean isNew = now.isAfter(pausedUntil);
+    pausedUntil = Collections.max(List.of(pausedUntil, end));
+    if (isNew) {
       log.warn(
           "All calls to {} are paused until {}, because it has answered several unrelated messages with status {} and Retry-After.",
           host,
-          end,
+          end.truncatedTo(ChronoUnit.SECONDS),
           failure.status());
     }
+  }
+
+  /** Returns a sentence to append to an error, or nothing if the host is not paused. */
+  String describePause(Instant now) {
+    return now.isAfter(pausedUntil)
+        ? ""
+        : ". All calls to this host are paused until "
+            + pausedUntil.truncatedTo(ChronoUnit.SECONDS);
   }
 
   Retry retry(Event event, CallException failure) {

@@ -44,7 +44,7 @@ public class IdempotentCaller {
       "Look at the service, make the missing requests by hand, and run call-answer";
 
   private static final String SETTINGS_CHANGED =
-      "The call's outcome is unknown, and one of its settings (%s) has changed since, so a repeat might reach another account. The command failures shows the repairs";
+      "The call's outcome is unknown, and its settings have changed since, so a repeat might reach another account. Find out which of these has changed: %s";
   private static final String NOT_REPEATED =
       "The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the"
           + " service, then run call-answer or call-never-made";
@@ -245,7 +245,9 @@ public class IdempotentCaller {
           e.isFinal() ? Retry.NEVER : retry,
           e.retryAfter(),
           e.getMessage()
-              + (e.retryAfter().isZero() ? "" : ". It asked to wait, with Retry-After")
+              + (e.retryAfter().isZero()
+                  ? ""
+                  : ". It asked to wait, with Retry-After" + permit.describePause())
               + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
     }
   }

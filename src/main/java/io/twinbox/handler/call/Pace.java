@@ -146,13 +146,19 @@ public final class Pace {
             throw new RetryException(
                 Retry.BACKOFF,
                 wait,
-                "The request was postponed, because %s is unavailable or limits its requests"
-                    .formatted(name));
+                "The request was postponed, because %s is unavailable or limits its requests%s"
+                    .formatted(name, describePause()));
           }
           host.reserve(now);
           beginCall();
         }
         hostName = name;
+      }
+    }
+
+    String describePause() {
+      synchronized (Pace.this) {
+        return host.describePause(clock.instant());
       }
     }
 

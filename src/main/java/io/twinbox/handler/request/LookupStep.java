@@ -40,7 +40,7 @@ public final class LookupStep implements Processor {
   public static final String READS_CREDENTIAL =
       "The header %s cannot be read, because `outputHeader` makes it a credential that is only sent";
   public static final String USE_VARIABLE =
-      "To read the value, replace `outputHeader` with `outputType=SelectOne`, write `variableReceive: %1$s` beside `uri`, and use ${variable.%1$s}.";
+      "If it is a token, keep `outputHeader`, and put the condition into a separate lookup that does not return the token. If it is ordinary data, replace `outputHeader` with `outputType=SelectOne`, write `variableReceive: %1$s` beside `uri`, and use ${variable.%1$s}.";
 
   /** The exchange property with the call's {@link Tables}. */
   static final String TABLES = "callTables";

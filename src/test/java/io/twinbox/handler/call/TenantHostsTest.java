@@ -67,6 +67,13 @@ class TenantHostsTest extends TwinboxTest {
     assertThat(
             count("inbox_message WHERE key LIKE 'postponed%' AND call_state = 'not carried out'"))
         .isEqualTo(10);
+    assertThat(count("inbox_message WHERE last_error LIKE '%paused until%'"))
+        .isGreaterThanOrEqualTo(10);
+    assertThat(
+            count(
+                "inbox_message WHERE twinbox_error_kind(last_error) <> twinbox_error_kind(replace(last_error, '.0.1:', '.0.2:'))"))
+        .as("Another host would have its own group of failures")
+        .isEqualTo(10);
     assertThat(log).contains(URI.create(limited.url()).getAuthority() + " are paused until");
   }
 
