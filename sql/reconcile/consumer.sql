@@ -3,7 +3,9 @@ SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at
        p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
-       began_at, twinbox_is_held(:consumer) AS is_held,
+       -- A consumer that was first seen during a restore may have begun at any time since the backup.
+       least(began_at, (SELECT min(backup) FROM twinbox_restore WHERE began_at BETWEEN backup AND doubt_until)) AS began_at,
+       twinbox_is_held(:consumer) AS is_held,
        -- Erasing an event records its key, also if the consumer has never got it.
        ARRAY((SELECT idempotency_key
               FROM (SELECT * FROM transactional_inbox WHERE consumer = :consumer ORDER BY created_at LIMIT 1000) AS first

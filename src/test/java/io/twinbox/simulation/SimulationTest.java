@@ -96,6 +96,7 @@ class SimulationTest {
   @Test
   void reconcileFindsWhatAConsumerLacksThatWasResumedWithoutItsEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT FLOW RESTORE:82");
+    assertHolds("TWO_DATABASES REFUSED_ORDER BACK_UP ADD_LEDGER REFUSED_ORDER RESTORE:217");
   }
 
   @Test
