@@ -26,7 +26,7 @@ ambiguous AS MATERIALIZED (
   SELECT consumer
   FROM transactional_inbox_consumer
   WHERE consumer <> :consumer AND repeat_call > '0' AND (key_suffix <> '' AND key_suffix_route = route_version) IS NOT TRUE
-    AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by = consumer AND value = :topic)
+    AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (consumer, :consumer) GROUP BY value HAVING count(*) = 2)
          OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
   UNION ALL
   -- This consumer sends a suffix, and the file lists older calls without one, as of a consumer in another database.

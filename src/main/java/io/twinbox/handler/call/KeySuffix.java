@@ -28,8 +28,17 @@ final class KeySuffix {
             .filter(header -> Texts.KEY_NAME.matcher(header.getName()).find())
             .map(header -> Steps.text(header.getExpression()))
             .toList();
-    if (routes.size() != 1 || keys.size() != 1 || requests(camel, routes.get(0).getOutputs()) > 1) {
+    if (routes.size() != 1 || keys.size() > 1 || requests(camel, routes.get(0).getOutputs()) > 1) {
       return null;
+    }
+    if (keys.isEmpty()) {
+      // The key has no suffix, unless the route builds one elsewhere, such as in the body.
+      return Steps.of(routes).stream()
+              .flatMap(step -> Steps.expressions(step).stream())
+              .map(Steps::text)
+              .anyMatch(Texts.KEY_NAME.asPredicate())
+          ? null
+          : "";
     }
     Matcher key = FIXED.matcher(keys.get(0));
     return key.matches() ? key.group(1) : null;

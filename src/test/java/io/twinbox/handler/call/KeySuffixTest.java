@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.apache.camel.impl.DefaultCamelContext;
 import org.apache.camel.support.PluginHelper;
 import org.apache.camel.support.ResourceHelper;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,13 +25,27 @@ class KeySuffixTest {
       """)
   void onlyASingleRequestWithAFixedSuffixHasOne(String suffix, String steps, String expected)
       throws Exception {
+    assertThat(
+            suffixOf(
+                "{setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}%s'}}, %s"
+                    .formatted(suffix, steps)))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void aRouteThatLeavesTheKeyAloneHasAnEmptySuffix() throws Exception {
+    assertThat(suffixOf("SEND")).isEmpty();
+    assertThat(suffixOf("{setBody: {simple: '${header.Idempotency-Key}/pay'}}, SEND")).isNull();
+  }
+
+  private static String suffixOf(String steps) throws Exception {
     String route =
-        "- from: {uri: 'direct:call', steps: [{setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}%s'}}, %s]}"
-            .formatted(suffix, steps.replace("SEND", "{to: 'http://127.0.0.1/pay'}"));
+        "- from: {uri: 'direct:call', steps: [%s]}"
+            .formatted(steps.replace("SEND", "{to: 'http://127.0.0.1/pay'}"));
     try (DefaultCamelContext camel = new DefaultCamelContext()) {
       PluginHelper.getRoutesLoader(camel).loadRoutes(ResourceHelper.fromString("call.yaml", route));
 
-      assertThat(KeySuffix.of(camel, camel.getRouteDefinitions())).isEqualTo(expected);
+      return KeySuffix.of(camel, camel.getRouteDefinitions());
     }
   }
 }
