@@ -63,6 +63,7 @@ nav:
           - source/examples/shop/README.md
           - source/examples/billing/README.md
   - Deploy:
+      - serve.md
       - deploy.md
       - configure.md
       - staging.md
