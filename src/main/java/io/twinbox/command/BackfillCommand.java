@@ -4,8 +4,6 @@ import io.twinbox.command.cli.Input;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,12 +42,10 @@ final class BackfillCommand implements Runnable {
           "The time range that each query reads, for example 1d (default: the whole range in one query)")
   private String step;
 
-  private final Consumer<String[]> application;
-  private final Environment environment;
+  private final ProduceCommand produce;
 
-  BackfillCommand(Environment environment, Consumer<String[]> application) {
-    this.environment = environment;
-    this.application = application;
+  BackfillCommand(ProduceCommand produce) {
+    this.produce = produce;
   }
 
   static void requireRange(CommandSpec spec, Instant from, Instant until, String step) {
@@ -63,22 +59,12 @@ final class BackfillCommand implements Runnable {
   @Override
   public void run() {
     requireRange(spec, from, until, step);
-    if (environment.getProperty("topic.name", "").isEmpty()) {
-      throw new IllegalStateException(
-          "No topic is selected. Add --topic=NAME, or run this in the topic's folder.");
-    }
     List<String> settings =
         new ArrayList<>(
-            List.of(
-                // Another process on this machine may have the port.
-                "--spring.main.web-application-type=none",
-                "--twinbox.routes=produce",
-                "--twinbox.produce.interval=",
-                "--twinbox.produce.from=" + from,
-                "--twinbox.produce.until=" + until));
+            List.of("--twinbox.produce.from=" + from, "--twinbox.produce.until=" + until));
     if (step != null) {
       settings.add("--twinbox.produce.step=" + step);
     }
-    application.accept(settings.toArray(String[]::new));
+    produce.runWith(settings.toArray(String[]::new));
   }
 }

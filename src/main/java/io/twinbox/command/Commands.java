@@ -54,7 +54,8 @@ public final class Commands {
 
   /** A topic may have had an operation of this name before the command existed. */
   private static final Set<String> NEWER_THAN_OPERATIONS =
-      Set.of("call-settle", "completion", "grant", "help", "preview", "restore", "rewind");
+      Set.of(
+          "call-settle", "completion", "grant", "help", "preview", "produce", "restore", "rewind");
 
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
@@ -123,8 +124,10 @@ public final class Commands {
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
     LocalRunSettings run = new LocalRunSettings(environment, local);
-    line.addSubcommand(
-        new BackfillCommand(environment, settings -> application.accept(run.addTo(settings))));
+    ProduceCommand produce =
+        new ProduceCommand(environment, settings -> application.accept(run.addTo(settings)));
+    line.addSubcommand(produce);
+    line.addSubcommand(new BackfillCommand(produce));
     line.addSubcommand(new PreviewCommand(environment, run));
     line.addSubcommand(new RehearseCommand(environment));
     line.addSubcommand(new ReconcileCommand(environment, local));

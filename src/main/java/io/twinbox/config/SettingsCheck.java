@@ -210,6 +210,16 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
             return value != null;
           });
     }
+    try {
+      Schedule.of(environment);
+    } catch (StartupException e) {
+      findings.addAll(e.findings());
+    } catch (PlaceholderResolutionException e) {
+      findings.add(
+          new Finding(
+              Schedule.SETTING + " refers to a variable that is not set",
+              "Set it, or write the value itself."));
+    }
     return findings;
   }
 }

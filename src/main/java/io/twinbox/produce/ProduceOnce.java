@@ -6,6 +6,7 @@ import io.twinbox.errors.Causes;
 import org.apache.camel.ProducerTemplate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.ExitCodeGenerator;
@@ -13,8 +14,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.stereotype.Component;
 
 /**
- * Runs produce once when there is no schedule, as a CronJob does. The exit code is 0 only if
- * everything is committed, or produce is paused.
+ * Runs produce once when there is no interval, as a CronJob does. The exit code is 0 only if
+ * everything is committed, or a CronJob finds produce paused.
  */
 @Component
 @ConditionalOnRouteSet("produce")
@@ -26,9 +27,15 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
   private final ProducerTemplate camel;
   private final Pause pause;
   private final boolean isBackfill;
+  private final boolean isOnRequest;
   private int exitCode = 1;
 
-  ProduceOnce(ProducerTemplate camel, ProduceProperties properties, Pause producePause) {
+  ProduceOnce(
+      ProducerTemplate camel,
+      ProduceProperties properties,
+      Pause producePause,
+      @Value("${produce.on-request:false}") boolean isOnRequest) {
+    this.isOnRequest = isOnRequest;
     this.pause = producePause;
     this.camel = camel;
     this.isBackfill = properties.isBackfill();
@@ -44,8 +51,8 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
       } else {
         log.warn("Nothing is read, because {}", paused);
       }
-      // The next scheduled run catches up, but nobody would repeat a backfill.
-      exitCode = paused != null && isBackfill ? 1 : 0;
+      // The next scheduled run catches up, but nobody would repeat a command.
+      exitCode = paused != null && (isBackfill || isOnRequest) ? 1 : 0;
     } catch (RuntimeException e) {
       log.error("The run failed: {}", Causes.describe(e));
       log.debug("The failure in full", e);

@@ -185,10 +185,16 @@ class TopicPropertiesTest {
         .isEqualTo(
             "topic.properties:1: The setting twinbox.dispatch.lease was removed. Set"
                 + " twinbox.dispatch.claim-timeout.");
-    assertThat(findings(load(Map.of("TWINBOX_PRODUCE_SCHEDULE", "0"))))
+    assertThat(findings(load(Map.of("TWINBOX_DISPATCH_LEASE", "0"))))
         .contains(
-            "The setting TWINBOX_PRODUCE_SCHEDULE was removed. Set twinbox.produce.interval, such"
-                + " as 15m.");
+            "The setting TWINBOX_DISPATCH_LEASE was removed. Set twinbox.dispatch.claim-timeout.");
+  }
+
+  @Test
+  void anInvalidScheduleIsAMistake() throws IOException {
+    assertThat(check("twinbox.produce.schedule=*/5 4 * * * Europe/Amsterdam")).isEmpty();
+    assertThat(check("twinbox.produce.schedule=on-demand")).isEmpty();
+    assertThat(check("twinbox.produce.schedule=10 4 * * *")).contains("and a time zone");
   }
 
   @ParameterizedTest

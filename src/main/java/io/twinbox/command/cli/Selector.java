@@ -26,7 +26,7 @@ public final class Selector {
 
   /** With the files of another folder, these would book or compare the wrong things. */
   private static final Set<String> NEED_FILES =
-      Set.of("backfill", "inbox-history", "preview", "reconcile", "rehearse");
+      Set.of("backfill", "inbox-history", "preview", "produce", "reconcile", "rehearse");
 
   /** These write a message's key. With the wrong one, an event could take effect twice. */
   private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
@@ -34,7 +34,12 @@ public final class Selector {
   /** A consumer's settings lack the source of its topic's query. */
   private static final Set<String> NEED_SOURCE =
       Set.of(
-          "backfill", "preview", "produce-allow", "produce-clear-rejects", "produce-set-watermark");
+          "backfill",
+          "preview",
+          "produce",
+          "produce-allow",
+          "produce-clear-rejects",
+          "produce-set-watermark");
 
   private static final String OPTIONS = "selection.options";
   private static final String START = "selection.start";

@@ -1,0 +1,34 @@
+package io.twinbox.command;
+
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
+import picocli.CommandLine.Command;
+
+/** Runs produce once. */
+@Command(
+    name = "produce",
+    description =
+        "Runs the topic's query now, whatever its schedule is, and reads the new rows into the outbox.",
+    footer = "Exits with 1 if the run fails, or if produce is paused.")
+record ProduceCommand(Environment environment, Consumer<String[]> application) implements Runnable {
+
+  @Override
+  public void run() {
+    runWith("--produce.on-request=true");
+  }
+
+  void runWith(String... settings) {
+    if (environment.getProperty("topic.name", "").isEmpty()) {
+      throw new IllegalStateException(
+          "No topic is selected. Add --topic=NAME, or run this in the topic's folder.");
+    }
+    Stream<String> once =
+        Stream.of(
+            // Another process on this machine may have the port.
+            "--spring.main.web-application-type=none",
+            "--twinbox.routes=produce",
+            "--twinbox.produce.interval=");
+    application.accept(Stream.concat(once, Stream.of(settings)).toArray(String[]::new));
+  }
+}

@@ -1,0 +1,126 @@
+package io.twinbox.config;
+
+import io.twinbox.errors.StartupException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.support.CronExpression;
+
+/** When a job runs. It accepts only what Spring and a Kubernetes CronJob read in the same way. */
+public final class Schedule {
+
+  public static final String SETTING = "twinbox.produce.schedule";
+
+  private static final String DEFAULT = "*/15 * * * * Etc/UTC";
+  private static final String EXAMPLE =
+      "Write five cron fields and a time zone, such as `10 4 * * * Europe/Amsterdam`, or `on-demand`.";
+  private static final Pattern FIELDS =
+      Pattern.compile(
+          "(PART(,PART)* ){4}(\\*|DAY(-DAY)?(,DAY(-DAY)?)*)"
+              .replace("PART", "(VALUE|(\\*|VALUE-VALUE)(/\\d\\d?)?)")
+              .replace("VALUE", "(\\d\\d?|[A-Z]{3})")
+              .replace("DAY", "([0-6]|[A-Z]{3})"));
+
+  /** A fixed date, so that a schedule does not become invalid as time passes. */
+  private static final Instant CHECKED_FROM = Instant.parse("2027-01-01T00:00:00Z");
+
+  /** Those of 28 years, after which the calendar repeats. */
+  private static final int CLOCK_CHANGES = 56;
+
+  private final String text;
+  private final String cron;
+  private final ZoneId zone;
+  private final CronExpression expression;
+
+  /** Throws a {@link StartupException} if the text is invalid. */
+  public Schedule(String setting) {
+    text = setting.strip().replaceAll("\\s+", " ");
+    String full = isDefault() || isOnDemand() ? DEFAULT : text;
+    String[] fields = full.split(" ", -1);
+    require(fields.length == 6, "does not have six parts", EXAMPLE);
+    require(
+        ZoneId.getAvailableZoneIds().contains(fields[5]) && !fields[5].startsWith("SystemV"),
+        "has an unknown time zone",
+        EXAMPLE);
+    require(
+        fields[2].equals("*") || fields[4].equals("*"),
+        "has both a day of the month and a day of the week",
+        "Write * for one of them.");
+    zone = ZoneId.of(fields[5]);
+    cron = full.substring(0, full.lastIndexOf(' '));
+    // To Spring, SUN is 7.
+    String days = cron.toUpperCase(Locale.ROOT).replaceAll("\\bSUN\\b(?!.* )", "0");
+    require(
+        FIELDS.matcher(days).matches() && CronExpression.isValidExpression("0 " + days),
+        "has an invalid cron field",
+        "Use *, numbers, lists, ranges and steps, such as 1,15 or 8-18/2. Days of the week are 0 (SUN) to 6 (SAT), without steps.");
+    expression = CronExpression.parse("0 " + days);
+    require(expression.next(CHECKED_FROM.atZone(zone)) != null, "names no existing date", EXAMPLE);
+    require(
+        fields[1].equals("*") || !hasSkippedTime(),
+        "names a time that is skipped when daylight saving time begins",
+        "Choose another hour, or the time zone Etc/UTC.");
+  }
+
+  public static Schedule of(Environment settings) {
+    return new Schedule(settings.getProperty(SETTING, ""));
+  }
+
+  private void require(boolean condition, String problem, String remedy) {
+    if (!condition) {
+      throw new StartupException("%s is `%s`, which %s".formatted(SETTING, text, problem), remedy);
+    }
+  }
+
+  private boolean hasSkippedTime() {
+    return Stream.iterate(
+            zone.getRules().nextTransition(CHECKED_FROM),
+            Objects::nonNull,
+            change -> zone.getRules().nextTransition(change.getInstant()))
+        .limit(CLOCK_CHANGES)
+        .filter(ZoneOffsetTransition::isGap)
+        .anyMatch(
+            gap ->
+                expression
+                    .next(gap.getDateTimeBefore().minusSeconds(1))
+                    .isBefore(gap.getDateTimeAfter()));
+  }
+
+  /** Whether the setting is empty, which means every 15 minutes. */
+  public boolean isDefault() {
+    return text.isEmpty();
+  }
+
+  public boolean isOnDemand() {
+    return text.equals("on-demand");
+  }
+
+  /** The five fields. On demand, they are the default's, because a suspended CronJob needs some. */
+  public String cron() {
+    return cron;
+  }
+
+  public ZoneId zone() {
+    return zone;
+  }
+
+  /** The first tick after this time. An hour that the clocks repeat has its ticks only once. */
+  public Instant next(Instant after) {
+    ZonedDateTime start = after.atZone(zone);
+    LocalDateTime next = expression.next(start.toLocalDateTime());
+    return ZonedDateTime.ofLocal(next, zone, start.getOffset()).toInstant();
+  }
+
+  /** The setting, with single spaces. */
+  @Override
+  public String toString() {
+    return text;
+  }
+}
