@@ -485,6 +485,22 @@ CREATE TABLE twinbox_retention (
   CONSTRAINT twinbox_retention_pkey PRIMARY KEY (topic_name, consumer)
 );
 
+-- When a topic's produce or a consumer's reconcile is due. While a new schedule is rolled out, the job has a row for each.
+CREATE TABLE twinbox_tick (
+  job text COLLATE "C" NOT NULL,
+  name text COLLATE "C" NOT NULL,
+  source text COLLATE "C" NOT NULL,
+  schedule text NOT NULL,
+  seen_at timestamptz NOT NULL DEFAULT now(),
+  -- The first tick that no successful run has followed. NULL on demand.
+  due_at timestamptz,
+  attempts integer NOT NULL DEFAULT 0,
+  -- The tick after the last attempt, at which attempts are counted from 1 again.
+  next_tick timestamptz,
+  leased_until timestamptz,
+  CONSTRAINT twinbox_tick_pkey PRIMARY KEY (job, name, source, schedule)
+);
+
 -- VIEWS
 
 -- The changes that call_decide allows in each state of a call, and the advice for a group and for one message. replay
@@ -647,6 +663,14 @@ SELECT o.id,
 FROM pubsub_outbox_queue AS q
 JOIN pubsub_outbox AS o ON o.seq = q.seq
 WHERE q.due_at = 'infinity';
+
+-- The sources that set twinbox.produce.schedule, and when their next run is due.
+CREATE VIEW produce_schedule AS
+SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
+FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
+WHERE schedule <> ''
+  -- A source that was removed is forgotten with its runs.
+  AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
 
 CREATE VIEW produce_watermark_status AS
 SELECT w.topic_name,

@@ -124,3 +124,21 @@ tests:
         eval_time: 51h
         exp_samples:
           - {labels: '{alertname="TwinboxReconcileOverdue", consumer="stock"}', value: 1}
+
+  # Both have a schedule, and last ran long ago. daily misses its tick after three hours.
+  - interval: 1m
+    input_series:
+      - series: twinbox_produce_last_success_timestamp_seconds{topic="invoices", source="monthly"}
+        values: 0x300
+      - series: twinbox_produce_overdue_seconds{topic="invoices", source="monthly"}
+        values: 0x300
+      - series: twinbox_produce_overdue_seconds{topic="invoices", source="daily"}
+        values: 0x180 0+60x120
+    promql_expr_test:
+      - expr: ALERTS{alertname="TwinboxProduceDelayed"}
+        eval_time: 4h
+        exp_samples: []
+      - expr: count by (source) (ALERTS{alertname="TwinboxProduceDelayed", alertstate="firing"})
+        eval_time: 5h
+        exp_samples:
+          - {labels: '{source="daily"}', value: 1}

@@ -59,12 +59,14 @@ spec:
         - alert: TwinboxProduceDelayed
           expr: |
             time() - max by (topic, source) (twinbox_produce_last_success_timestamp_seconds) > 3600
+                unless max by (topic, source) (twinbox_produce_overdue_seconds)
+              or max by (topic, source) (twinbox_produce_overdue_seconds) > 3600
               or max by (topic, source) (twinbox_produce_failing) > 0
           for: 20m
           labels:
             severity: critical
           annotations:
-            summary: 'The BigQuery query of source {{ $labels.source }} is failing, or has not run for over an hour'
+            summary: 'The BigQuery query of source {{ $labels.source }} is failing, or its run is overdue'
             runbook: docs/runbook.md#twinboxproducedelayed
         # Pub/Sub drops a message after its subscription's retention, which may be as short as a day.
         - alert: TwinboxPaused

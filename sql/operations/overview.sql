@@ -59,6 +59,8 @@ detailed (step, name, state, count, since, error, detail) AS (
   SELECT step, name, 'held', CAST(NULL AS bigint), held_at, why, advice
   FROM twinbox_hold, LATERAL (SELECT 2, CAST(:topic AS text) UNION ALL SELECT 4, consumer FROM consumer WHERE consumer <> ALL (released)) AS part (step, name)
   UNION ALL
+  SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
+  UNION ALL
   SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), s.state, nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
          CASE WHEN s.name = '' THEN 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.'
               WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no verdict', latest.reason) END,
@@ -75,7 +77,8 @@ SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS s
          WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue') THEN 'needs repair'
          WHEN state IN ('failing', 'held back', 'not running', 'paused', 'failed', 'nothing compared') THEN 'delayed'
          WHEN step = 5 THEN 'ok'
-         WHEN since < now() - CASE state WHEN 'last run' THEN interval '1 hour' ELSE interval '1 minute' END THEN 'delayed'
+         WHEN state = 'last run' AND name IN (SELECT source FROM produce_schedule WHERE topic_name = :topic) THEN 'ok'
+         WHEN since < now() - CASE WHEN state IN ('last run', 'next run') THEN interval '1 hour' ELSE interval '1 minute' END THEN 'delayed'
          WHEN state = 'not received' AND count = 1000 THEN 'delayed'
          ELSE 'ok'
        END AS health,

@@ -9,13 +9,16 @@ WITH source AS (
   GROUP BY source
 ),
 scheduled AS (
-  SELECT coalesce(read_at - lookback, 'epoch') AS until, lookback
+  SELECT coalesce(read_at - lookback, 'epoch') AS until, lookback,
+         -- Until its next run is due, a source with a schedule is up to date, however long ago it was read.
+         CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at
   FROM source
+  LEFT JOIN (SELECT source, overdue FROM produce_schedule WHERE topic_name = :topic AND seen_at > now() - interval '2 days') AS own USING (source)
   -- Others are no longer in use.
-  WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days'
+  WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
   -- The events come from a service, from another consumer, or from another database.
-  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback
+  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
@@ -26,10 +29,13 @@ settled AS (
            FROM produce_run
            WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)
              AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since))) AS until,
-         max(lookback) AS lookback
+         max(lookback) AS lookback,
+         coalesce(min(current_at), now()) AS current_at,
+         coalesce(min(until) FILTER (WHERE current_at IS NULL), now()) AS others_until
   FROM scheduled
 )
-SELECT until AS settled, :waiting > 0 OR until <= now() - lookback - interval '2 days' AS is_behind, :moving + :waiting = 0 AS is_idle, is_quiet,
+SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
+       :waiting > 0 OR greatest(current_at - until, now() - others_until) >= lookback + interval '2 days' AS is_behind,
        -- In one database, a row and its event are committed together.
        CASE WHEN is_quiet AND :has_outbox AND NOT :is_separate THEN :waiting_since ELSE until END AS settled_in_postgres,
        coalesce(:cause, CASE

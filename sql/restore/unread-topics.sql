@@ -1,5 +1,7 @@
 -- Lists the topics whose query has not completed a run since the restore. Its lost rows would come after later ones.
 SELECT topic_name FROM produce_run WHERE backfill = '' AND started_at > CAST(:backup AS timestamptz) - interval '7 days'
+UNION
+SELECT topic_name FROM produce_schedule WHERE due_at IS NULL OR due_at <= now()
 EXCEPT
 SELECT name FROM twinbox_pause WHERE part = 'produce'
 EXCEPT

@@ -102,6 +102,8 @@ BEGIN
   GRANT INSERT (id, topic_name, source, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE ON produce_watermark, produce_reject, produce_changed TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON produce_run TO twinbox_produce;
+  GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_tick TO twinbox_produce, twinbox_maintain;
+  GRANT SELECT ON produce_schedule TO twinbox_maintain, twinbox_read;
   GRANT SELECT, DELETE ON produce_allowance TO twinbox_produce;
   GRANT SELECT ON produce_preview TO twinbox_produce, twinbox_maintain;
 
@@ -152,7 +154,7 @@ BEGIN
     TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
-  GRANT SELECT ON twinbox_database, twinbox_restore TO twinbox_reconcile;
+  GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule TO twinbox_reconcile;
   GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;

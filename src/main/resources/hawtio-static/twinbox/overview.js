@@ -17,6 +17,7 @@ const LISTS = { rejected: 'produce-rejects', changed: 'changed-rows', scheduled:
 const TROUBLE = {
   'last run': 'no run for an hour',
   'last run failed': 'last run failed',
+  'next run': 'a scheduled run is overdue',
   different: 'amounts differ from BigQuery',
   overdue: 'not balanced for two nights',
   failed: 'reconcile failed',
@@ -36,6 +37,9 @@ function words({ step, name, state, count, since, detail }) {
   }
   if (state.startsWith('last run')) {
     return { what: state === 'last run' ? 'new in the last run' : 'new in the last run, which failed', when: `${age(since)} ago` };
+  }
+  if (state === 'next run') {
+    return { what: state, when: since ? `due at ${utc(since)}` : 'on demand' };
   }
   if (state === 'changed') {
     return { what: 'changed, not sent', when: `last seen ${age(since)} ago` };

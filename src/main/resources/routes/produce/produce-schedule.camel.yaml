@@ -1,7 +1,7 @@
 - route:
     id: produce-schedule
     description: Runs produce at an interval; without one, the process runs it once and ends
-    precondition: "'{{twinbox.produce.interval}}' != ''"
+    precondition: "'{{twinbox.produce.interval}}' != '' && '{{twinbox.produce.interval}}' != 'schedule'"
     from:
       id: produce-schedule-poll
       uri: scheduler:produce

@@ -25,6 +25,7 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.produce");
 
   private final ProducerTemplate camel;
+  private final ProduceTicks ticks;
   private final Pause pause;
   private final boolean isBackfill;
   private final boolean isOnRequest;
@@ -34,9 +35,11 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
       ProducerTemplate camel,
       ProduceProperties properties,
       Pause producePause,
+      ProduceTicks ticks,
       @Value("${produce.on-request:false}") boolean isOnRequest) {
     this.isOnRequest = isOnRequest;
     this.pause = producePause;
+    this.ticks = ticks;
     this.camel = camel;
     this.isBackfill = properties.isBackfill();
   }
@@ -48,6 +51,9 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
       String paused = pause.why();
       if (paused == null) {
         camel.sendBody(isBackfill ? "direct:produce-backfill" : "direct:produce", null);
+        if (!isBackfill) {
+          ticks.report();
+        }
       } else {
         log.warn("Nothing is read, because {}", paused);
       }

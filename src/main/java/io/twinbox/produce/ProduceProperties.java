@@ -22,7 +22,7 @@ record ProduceProperties(
     @NotNull
         @Pattern(regexp = "\\d+(s|m|h|d)", message = "must be a duration with a unit, such as 1h")
         String lookback,
-    @Pattern(regexp = OPTIONAL_DURATION, message = POSITIVE_DURATION) String interval,
+    @Pattern(regexp = OPTIONAL_DURATION + "|schedule", message = POSITIVE_DURATION) String interval,
     @Positive long maxBytesBilled,
     @Positive long maxBytesBilledPerDay,
     @PositiveOrZero Long maxEvents) {

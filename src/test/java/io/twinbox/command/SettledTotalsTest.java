@@ -262,11 +262,17 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aLedgerThatBalancedDaysAgoIsNotBalancedNow() throws Exception {
+  void aLedgerThatBalancedDaysAgoIsBalancedNowOnlyIfNoRunIsDue() throws Exception {
     row("old", "EUR", "1", "1", ago(10_000).toString());
     jdbc.execute(
         "UPDATE produce_run SET started_at = started_at - interval '72 h', finished_at = finished_at - interval '72 h'");
 
+    assertResult("not final", ago(65 + 72 * 60));
+
+    jdbc.execute(
+        "INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', '0 6 1 * * UTC', now(), now() + interval '9 days')");
+    assertResult("balanced", ago(65 + 72 * 60));
+    jdbc.execute("UPDATE twinbox_tick SET due_at = now() - interval '49 h'");
     assertResult("not final", ago(65 + 72 * 60));
   }
 

@@ -86,6 +86,7 @@ class AlertsTest extends TwinboxTest {
         VALUES ('orders', 'orders-source', now());
         INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, finished_at)
         VALUES ('orders', 'orders-source', '', now(), now(), now(), 1, now());
+        INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'by-hand', 'on-demand');
         SELECT twinbox_pause('produce', 'orders', 'a test')
         """);
     ConfigurableApplicationContext twinbox =

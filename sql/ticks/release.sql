@@ -1,0 +1,6 @@
+-- Ends the lease of a job that is done, or that was paused and so stays due.
+UPDATE twinbox_tick
+SET due_at = CASE WHEN :done THEN greatest(due_at, CAST(:next AS timestamptz)) ELSE due_at END,
+    attempts = 0,
+    leased_until = NULL
+WHERE (job, name, source, schedule) = (:job, :name, :source, :schedule)

@@ -1,0 +1,59 @@
+package io.twinbox.command;
+
+import io.twinbox.config.Schedule;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.database.Ticks;
+import io.twinbox.errors.Causes;
+import io.twinbox.errors.SqlState;
+import io.twinbox.errors.UnreachableException;
+import java.nio.file.Path;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.Environment;
+
+/** Does in a running process what the CronJob with {@code reconcile --scheduled} does. */
+public final class NightlyReconcile {
+
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.reconcile");
+  private static final Schedule NIGHTLY = new Schedule("10 4 * * * Etc/UTC");
+  private static final String FAILED = "The nightly reconcile of {} failed: {}";
+
+  private NightlyReconcile() {}
+
+  /** Blocks during a run, which opens connections outside the pool. It only logs a failure. */
+  public static void runIfDue(Environment folderSettings, DataSource folderPool) {
+    String consumer = folderSettings.getProperty("twinbox.consumer", "");
+    try {
+      new Ticks(folderPool, "reconcile", consumer, "", NIGHTLY)
+          .runIfDue(() -> reconcile(folderSettings, consumer));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (Exception e) {
+      log.warn(FAILED, consumer, Causes.describe(e));
+    }
+  }
+
+  private static boolean reconcile(Environment settings, String consumer) throws Exception {
+    Path dir = TopicSettings.folder(settings);
+    try (ReconciledFolder folder = new ReconciledFolder(dir, "twinbox", true, progress -> {})) {
+      folder.reconcile(settings, null, null, 1, true);
+      if (folder.needsRepair() || folder.lacksVerdict() || folder.balances.isEmpty()) {
+        log.warn(
+            "The nightly reconcile of {} {}. For details, run twinbox reconcile --consumer={}",
+            consumer,
+            folder.needsRepair() ? "found something to repair" : "has no verdict",
+            consumer);
+      } else {
+        log.info("The nightly reconcile of {} is balanced.", consumer);
+      }
+    } catch (RuntimeException e) {
+      // Each run is billed, so only an outage is a reason for another attempt.
+      if (SqlState.isTransient(e) || e instanceof UnreachableException) {
+        throw e;
+      }
+      log.warn(FAILED, consumer, Causes.describe(e));
+    }
+    return true;
+  }
+}

@@ -1,0 +1,62 @@
+package io.twinbox.produce;
+
+import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.Schedule;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.database.Pause;
+import io.twinbox.database.Ticks;
+import io.twinbox.errors.Causes;
+import io.twinbox.files.Folders;
+import javax.sql.DataSource;
+import org.apache.camel.ProducerTemplate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/** Follows {@code twinbox.produce.schedule}. */
+@Component("produceTicks")
+@ConditionalOnRouteSet({"produce", "maintain"})
+public class ProduceTicks {
+
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.produce");
+
+  private final Ticks ticks;
+  private final boolean hasQuery;
+
+  ProduceTicks(DataSource database, Environment settings) {
+    String topic = settings.getRequiredProperty("topic.name");
+    String source = settings.getRequiredProperty("twinbox.source");
+    this.ticks = new Ticks(database, "produce", topic, source, Schedule.of(settings));
+    this.hasQuery = !source.isEmpty() && Folders.hasQuery(TopicSettings.folder(settings));
+  }
+
+  /** Runs in maintain, because a CronJob that never starts cannot report that it is due. */
+  @Scheduled(fixedDelayString = "1m")
+  void report() {
+    try {
+      if (hasQuery) {
+        ticks.report();
+      }
+    } catch (DataAccessException e) {
+      log.warn("The schedule cannot be recorded: {}", Causes.describe(e));
+    }
+  }
+
+  public void runIfDue(ProducerTemplate camel, Pause pause) throws Exception {
+    ticks.runIfDue(
+        () -> {
+          try {
+            camel.sendBody("direct:produce", null);
+            return true;
+          } catch (RuntimeException e) {
+            if (pause.why() == null) {
+              throw e;
+            }
+            return false;
+          }
+        });
+  }
+}

@@ -1,0 +1,136 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.config.TopicSettings;
+import io.twinbox.database.Pause;
+import io.twinbox.produce.ProduceTicks;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.camel.ProducerTemplate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.ExitCodeGenerator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+@Tag("slow")
+class SchedulesTest extends TotalsTestBase {
+
+  private static final String RARELY = "twinbox.produce.schedule=7 5 29 2 * UTC";
+  private static final String MISS_TICK = "UPDATE twinbox_tick SET due_at = now() - interval '2 h'";
+
+  @Test
+  void aRunThatAPauseHasEndedIsMadeUpAfterIt() throws Exception {
+    topicFile("query.sql", QUERY);
+    row("C-1", "EUR", "1", null, daysAgo(1));
+    ConfigurableApplicationContext pod;
+    try (Connection gate = jdbc.getDataSource().getConnection()) {
+      gate.setAutoCommit(false);
+      gate.createStatement().execute("LOCK produce_watermark IN SHARE MODE");
+      pod =
+          start(
+              "produce",
+              "twinbox.produce.interval=schedule",
+              "twinbox.consume.lock-timeout=1h",
+              emulator());
+      awaitBlockedSessions(1);
+      jdbc.execute("SELECT twinbox_pause('produce', 'orders', 'a test')");
+      pod.getBean("producePause", Pause.class).refresh();
+    }
+    eventually().until(() -> count("twinbox_tick WHERE attempts = 0") == 1);
+    assertThat(count("pubsub_outbox")).isZero();
+
+    jdbc.execute("DELETE FROM twinbox_pause");
+    Pause pause = pod.getBean("producePause", Pause.class);
+    pause.refresh();
+    pod.getBean(ProduceTicks.class).runIfDue(pod.getBean(ProducerTemplate.class), pause);
+
+    eventually().until(() -> count("pubsub_outbox") == 1);
+  }
+
+  @Test
+  void aSourceIsLateFromAMissedTickUntilTheCommandHasRun() throws Exception {
+    topicFile("query.sql", QUERY);
+    ConfigurableApplicationContext maintain = start("maintain", RARELY);
+    eventually().until(() -> count("produce_schedule WHERE due_at > now()") == 1);
+    stop(maintain);
+    assertThat(source()).containsExactly("next run ok");
+
+    jdbc.execute(MISS_TICK);
+    assertThat(source()).containsExactly("next run delayed");
+    assertThat(overdueSeconds()).isGreaterThan(7200);
+
+    jdbc.execute("SELECT twinbox_pause('produce', 'orders', 'a test')");
+    assertThat(produce(RARELY)).isOne();
+    jdbc.execute("DELETE FROM twinbox_pause");
+    assertThat(produce(RARELY)).isZero();
+    jdbc.execute("UPDATE produce_run SET finished_at = now() - interval '20 days'");
+    assertThat(source()).containsExactly("last run ok", "next run ok");
+    assertThat(overdueSeconds()).isZero();
+  }
+
+  @Test
+  void onDemandIsNeverLateButItsFailureShows() throws Exception {
+    topicFile("query.sql", QUERY);
+    assertThat(produce("twinbox.produce.schedule=on-demand")).isZero();
+    jdbc.execute("UPDATE produce_run SET finished_at = now() - interval '20 days'");
+    assertThat(source()).containsExactly("last run ok", "next run ok");
+    assertThat(overdueSeconds()).isZero();
+
+    topicFile("query.sql", QUERY.replace("usage", "missing"));
+    assertThat(produce("twinbox.produce.schedule=on-demand")).isOne();
+    assertThat(source()).contains("last run failed needs repair");
+  }
+
+  @Test
+  void aNightIsReconciledOnceAndAnOutageIsRetried() {
+    row("C-1", "EUR", "1", "1", daysAgo(3));
+    runConsumerSince(daysAgo(10));
+    Environment folder = TopicSettings.read(topicDir, settings);
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+
+    jdbc.execute(MISS_TICK);
+    settings.put("spring.datasource.url", databaseUrl.replaceFirst("(:\\d+/)", "$1missing"));
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    assertThat(count("reconcile_result")).isZero();
+
+    settings.put("spring.datasource.url", databaseUrl);
+    for (int minute = 0; minute < 2; minute++) {
+      jdbc.execute("UPDATE twinbox_tick SET leased_until = now()");
+      NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    }
+    assertThat(
+            jdbc.queryForList("SELECT result FROM reconcile_result WHERE scheduled", String.class))
+        .containsExactly("balanced");
+  }
+
+  /** Returns the exit code of the command, whose application must not end this JVM. */
+  private int produce(String schedule) {
+    List<String> all = new ArrayList<>(List.of(schedule, emulator()));
+    Commands.line(
+            TopicSettings.read(topicDir, settings),
+            options -> List.of(options).forEach(option -> all.add(option.substring(2))),
+            null)
+        .execute("produce");
+    ConfigurableApplicationContext job = start("", all.toArray(String[]::new));
+    int exitCode = job.getBean(ExitCodeGenerator.class).getExitCode();
+    stop(job);
+    return exitCode;
+  }
+
+  private String emulator() {
+    return "bigquery.emulator.host=" + bigQuery.url();
+  }
+
+  private double overdueSeconds() {
+    return Double.parseDouble(metric("produce", "overdue_seconds").get(0));
+  }
+
+  private List<String> source() throws Exception {
+    return rows("overview", "state", "health").stream()
+        .filter(row -> row.contains(" run "))
+        .toList();
+  }
+}
