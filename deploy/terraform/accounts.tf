@@ -4,9 +4,13 @@ locals {
   identity_pool = "${var.project}.svc.id.goog"
   reconciled    = { for name, consumer in var.consumers : name => consumer if consumer.reconcile || length(consumer.reconcile_datasets) > 0 }
 
+  # The service on Cloud Run uses this account too, so Twinbox's tables keep their owner when a project moves.
+  owner     = "${var.migrate_with}-migrate"
+  processes = var.kubernetes ? local.pods : { (local.owner) = "migrate" }
+
   # The process of each account. A folder that is both a topic and its consumer has one maintain.
-  processes = merge(
-    { "${var.migrate_with}-migrate" = "migrate" },
+  pods = merge(
+    { (local.owner) = "migrate" },
     { for name, topic in var.topics : "${name}-produce" => "produce" if length(topic.datasets) > 0 },
     { for name in keys(var.topics) : "${name}-dispatch" => "dispatch" },
     { for name in keys(var.consumers) : "${name}-consume" => "consume" },
@@ -34,7 +38,7 @@ resource "google_service_account" "process" {
 }
 
 resource "google_service_account_iam_member" "pods" {
-  for_each = local.processes
+  for_each = var.kubernetes ? local.pods : {}
 
   service_account_id = "projects/${var.project}/serviceAccounts/${local.emails[each.key]}"
   role               = "roles/iam.workloadIdentityUser"

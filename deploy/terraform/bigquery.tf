@@ -8,11 +8,14 @@ locals {
       for name, consumer in local.reconciled :
       setproduct(["${name}-recon", "${name}-maintain"], setunion(consumer.reconcile_datasets, try(var.topics[name].datasets, [])))
     ],
+    [for topic in var.topics : setproduct([local.owner], topic.datasets) if var.cloud_run],
+    [for consumer in var.consumers : setproduct([local.owner], consumer.reconcile_datasets) if var.cloud_run],
   )
 
   dataset_readers = merge([
     for pairs in local.reads : {
       for pair in pairs : "${pair[0]} ${pair[1]}" => { account = pair[0], path = split(".", pair[1]) }
+      if contains(keys(local.processes), pair[0])
     }
   ]...)
 }

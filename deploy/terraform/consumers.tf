@@ -39,7 +39,7 @@ resource "google_pubsub_subscription" "consumer" {
 }
 
 resource "google_pubsub_subscription_iam_member" "consume" {
-  for_each = var.consumers
+  for_each = var.kubernetes ? var.consumers : {}
 
   project      = var.project
   subscription = google_pubsub_subscription.consumer[each.key].name

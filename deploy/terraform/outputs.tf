@@ -20,3 +20,16 @@ output "database_users" {
   description = "The database user of each process, such as orders-billing-consume."
   value       = local.database_users
 }
+
+output "cloud_run_account" {
+  description = "The account for the module cloud-run, once it has its permissions. Null unless cloud_run is true."
+  value       = var.cloud_run ? local.emails[local.owner] : null
+
+  depends_on = [
+    google_bigquery_dataset_access.reader,
+    google_project_iam_member.bigquery,
+    google_project_iam_member.database,
+    google_pubsub_subscription_iam_member.serve,
+    google_pubsub_topic_iam_member.serve,
+  ]
+}

@@ -17,7 +17,7 @@ data "google_project" "this" {
 }
 
 resource "google_project_iam_member" "keda" {
-  count = var.keda == null ? 0 : 1
+  count = var.kubernetes && var.keda != null ? 1 : 0
 
   project = var.project
   role    = "roles/monitoring.viewer"
@@ -25,4 +25,7 @@ resource "google_project_iam_member" "keda" {
     "principal://iam.googleapis.com/projects/${data.google_project.this.number}/locations/global",
     "workloadIdentityPools/${local.identity_pool}/subject/ns/${replace(var.keda, "/", "/sa/")}",
   ])
+
+  # Waits for the identity pool, as the pods' accounts do.
+  depends_on = [google_sql_user.process]
 }

@@ -17,7 +17,7 @@ resource "google_pubsub_topic" "topic" {
 
 # dispatch also checks that the topic has a subscription.
 resource "google_pubsub_topic_iam_member" "dispatch" {
-  for_each = { for pair in setproduct(keys(var.topics), ["publisher", "viewer"]) : "${pair[0]} ${pair[1]}" => pair }
+  for_each = { for pair in setproduct(keys(var.topics), ["publisher", "viewer"]) : "${pair[0]} ${pair[1]}" => pair if var.kubernetes }
 
   project = var.project
   topic   = google_pubsub_topic.topic[each.value[0]].name

@@ -87,3 +87,15 @@ variable "keda" {
   type        = string
   default     = "keda/keda-operator"
 }
+
+variable "kubernetes" {
+  description = "Whether pods run the project. Each process then has its own account."
+  type        = bool
+  default     = true
+}
+
+variable "cloud_run" {
+  description = "Whether the module cloud-run runs the project. The account of migrate then gets the permissions of all processes."
+  type        = bool
+  default     = false
+}

@@ -16,7 +16,7 @@ variable "name" {
 }
 
 variable "network" {
-  description = "The cluster's VPC network. It needs private services access, which the module cluster sets up."
+  description = "The cluster's VPC network. It needs private services access, which the module cluster sets up. Null for no private address, which can be added later."
   type        = string
   default     = "default"
 }
@@ -63,7 +63,7 @@ resource "google_sql_database_instance" "this" {
     # Pods use the private address. Without authorized networks, the public one admits only the Auth Proxy.
     ip_configuration {
       ipv4_enabled    = true
-      private_network = "projects/${var.project}/global/networks/${var.network}"
+      private_network = var.network == null ? null : "projects/${var.project}/global/networks/${var.network}"
     }
 
     backup_configuration {

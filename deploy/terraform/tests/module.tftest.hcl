@@ -206,3 +206,30 @@ run "a_subscription_can_keep_messages_for_31_days" {
     error_message = "Another retention."
   }
 }
+
+run "without_kubernetes_one_account_does_everything" {
+  command = plan
+
+  variables {
+    kubernetes = false
+    cloud_run  = true
+    consumers  = { ledger = { topic = "invoices", reconcile_datasets = ["billing", "totals"] } }
+  }
+
+  assert {
+    condition     = join(" ", keys(google_service_account.process)) == "invoices-migrate"
+    error_message = "Other accounts."
+  }
+  assert {
+    condition     = length(google_service_account_iam_member.pods) + length(google_project_iam_member.keda) == 0
+    error_message = "Without a cluster, there is no identity pool."
+  }
+  assert {
+    condition     = join(" ", values(google_bigquery_dataset_access.reader)[*].dataset_id) == "billing prices totals"
+    error_message = "Other datasets."
+  }
+  assert {
+    condition     = length(google_pubsub_topic_iam_member.serve) == 2 && google_pubsub_subscription_iam_member.serve["ledger"].member == "serviceAccount:${output.cloud_run_account}"
+    error_message = "The service cannot publish or subscribe."
+  }
+}
