@@ -64,6 +64,7 @@ nav:
           - source/examples/billing/README.md
   - Deploy:
       - serve.md
+      - cloud-run.md
       - deploy.md
       - configure.md
       - staging.md

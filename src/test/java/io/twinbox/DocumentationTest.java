@@ -61,6 +61,8 @@ class DocumentationTest {
             "k8s/topics/invoices/kustomization.yaml",
             "examples/shop/deploy/kustomization.yaml",
             "src/dev/resources/io/twinbox/dev/templates/project.kustomization.yaml",
+            "src/dev/resources/io/twinbox/dev/templates/Dockerfile",
+            "docs/cloud-run.md",
             "deploy/produce-job.yaml",
             "docs/deploy-variants.md",
             "docs/deploy.md")) {

@@ -76,7 +76,15 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     String overlay = overlay();
     String settings = settings();
     Files.createDirectory(dir);
-    create(dir.resolve(Kustomization.FILE), overlay);
+    if (first.hasKubernetes()) {
+      create(dir.resolve(Kustomization.FILE), overlay);
+    }
+    if (first.hasCloudRun()) {
+      String service = template(Environment.CLOUD_RUN);
+      create(
+          dir.resolve(Environment.CLOUD_RUN),
+          service.replace("./twinbox", "../" + first + "/twinbox"));
+    }
     create(dir.resolve("environment.properties"), template("environment.properties"));
     create(dir.resolve(Environment.SETTINGS), settings);
     create(dir.resolve("main.tf"), terraform(module.group()));
@@ -92,7 +100,9 @@ final class AddEnvironmentCommand implements Callable<Integer> {
                 .stripLeading());
       }
     }
-    giveSettingsToFirst();
+    if (first.hasKubernetes()) {
+      giveSettingsToFirst();
+    }
     out()
         .printf(
             "%nNext, as Twinbox's docs/staging.md describes, fill in both files %s. Then:%n  %s%n",
@@ -102,7 +112,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
 
   private String overlay() {
     String folders =
-        first.folders().stream()
+        first.foldersWithPods().stream()
             .map(
                 folder ->
                     "  - " + Folders.absolute(dir).relativize(Folders.absolute(folder)) + "\n")

@@ -59,11 +59,13 @@ final class GrantCommand implements Callable<Integer> {
             .map(Path::normalize)
             .toList();
     Map<String, String> processes = new TreeMap<>();
-    for (Path folder : folders) {
+    for (Path folder : environment.foldersWithPods()) {
       DeploymentCheck.accounts(folder)
           .forEach((process, account) -> processes.put(environment.user(account), process));
     }
-    if (processes.isEmpty()) {
+    String service =
+        environment.hasCloudRun() ? environment.user(environment.migrateWith() + "-migrate") : null;
+    if (processes.isEmpty() && service == null) {
       throw new IllegalArgumentException(
           "Found no deployment with topics or consumers. Go to the project's folder, or pass --deploy.");
     }
@@ -72,14 +74,25 @@ final class GrantCommand implements Callable<Integer> {
       requireDatabase(environment, admin.database());
       admin.grantRoles(processes);
       processes.forEach((user, process) -> done.add(user + " has the rights of " + process));
+      if (service != null) {
+        // It owns Twinbox's tables. business-grants.sql may grant to the roles.
+        List.of("migrate", "consume", "maintain", "reconcile")
+            .forEach(process -> admin.grantRoles(Map.of(service, process)));
+        done.add(service + " has the rights of the service on Cloud Run");
+      }
       for (Path file : createTables ? tables(folders) : List.<Path>of()) {
         done.add(admin.createTables(file));
       }
       for (Path folder : folders) {
         Path file = folder.resolve("business-grants.sql");
         String account = DeploymentCheck.accounts(folder).get("consume");
-        if (account != null && Files.exists(file)) {
+        if (account != null
+            && processes.containsKey(environment.user(account))
+            && Files.exists(file)) {
           done.add(admin.grantRights(file, environment.user(account)));
+        }
+        if (service != null && Files.exists(file)) {
+          done.add(admin.grantRights(file, service));
         }
       }
       if (admin.needsMigrate()) {

@@ -2,6 +2,7 @@ package io.twinbox.dev;
 
 import io.twinbox.command.cli.Shell;
 import io.twinbox.dev.deploy.Deployment;
+import io.twinbox.dev.deploy.ExistingProject;
 import io.twinbox.dev.deploy.Templates;
 import io.twinbox.files.Folders;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -69,6 +71,17 @@ final class InitCommand implements Callable<Integer> {
           "Deploy only the consumer, with its own Cloud SQL instance. Use this if the topic belongs to another project")
   private boolean ownDatabase;
 
+  @Option(
+      names = "--cloud-run",
+      description =
+          "Deploy the project as one service on Cloud Run, without a cluster. In an existing project, add that deployment")
+  private boolean cloudRun;
+
+  @Option(
+      names = "--kubernetes",
+      description = "In an existing project, add the deployment for Kubernetes")
+  private boolean kubernetes;
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
@@ -76,7 +89,15 @@ final class InitCommand implements Callable<Integer> {
     if (Files.isRegularFile(project)) {
       throw new IllegalArgumentException(project + " is a file. Pass a folder.");
     }
-    if (!Folders.in(List.of(project.resolve("topics"))).isEmpty()) {
+    if (cloudRun && (kubernetes || newCluster || ownDatabase)) {
+      throw new IllegalArgumentException(
+          "--cloud-run needs no cluster. Leave out --kubernetes, --new-cluster and --own-database.");
+    }
+    boolean exists = !Folders.in(List.of(project.resolve("topics"))).isEmpty();
+    boolean namesFolders =
+        Stream.of("--topic", "--consumer", "--query", "--own-database")
+            .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    if (exists && (namesFolders || !(cloudRun || kubernetes))) {
       throw new IllegalArgumentException(
           project + " has topics already. The command add creates another topic or consumer.");
     }
@@ -88,6 +109,15 @@ final class InitCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--google-project and --region take ids, such as my-project and europe-west1.");
     }
+    if (exists) {
+      Deployment deployment =
+          new ExistingProject(project, out).add(cloudRun, googleProject, region);
+      if (newCluster) {
+        deployment.addCluster();
+      }
+      out.printf("%nNext:%n  %s%n", TwinboxDev.command("check --fix " + Shell.quote(project)));
+      return 0;
+    }
     try {
       templates.writeProject();
     } catch (AccessDeniedException e) {
@@ -97,7 +127,7 @@ final class InitCommand implements Callable<Integer> {
     templates.writeTopic();
     templates.writeConsumer();
     Deployment deployment = new Deployment(templates);
-    deployment.create(googleProject, region);
+    deployment.create(cloudRun, googleProject, region);
     if (!ownDatabase) {
       deployment.addFirstTopic();
     }

@@ -35,18 +35,23 @@ final class UpdateCommand implements Callable<Integer> {
               .formatted(project.toAbsolutePath().normalize()));
     }
     shared.write();
+    Environment first = new Environment(shared.deployDir().normalize());
+    String tags =
+        first.withOthers().stream()
+            .filter(Environment::hasKubernetes)
+            .map(environment -> environment.dir().resolve(Kustomization.FILE).toString())
+            .collect(Collectors.joining(" and ", "newTag in ", ""));
+    if (first.hasCloudRun()) {
+      tags =
+          "TWINBOX in "
+              + first.dir().resolve("Dockerfile")
+              + (first.hasKubernetes() ? " and " + tags : "");
+    }
     spec.commandLine()
         .getOut()
         .printf(
-            "Replaced %s. Now set newTag in %s to the tag of your image of %s.%n",
-            shared.dir().normalize(),
-            new Environment(shared.deployDir())
-                .withOthers().stream()
-                    .map(
-                        environment ->
-                            environment.dir().resolve(Kustomization.FILE).normalize().toString())
-                    .collect(Collectors.joining(" and ")),
-            spec.root().version()[0]);
+            "Replaced %s. Now set %s to the tag of your image of %s.%n",
+            shared.dir().normalize(), tags, spec.root().version()[0]);
     return 0;
   }
 }

@@ -75,7 +75,7 @@ class GrantTest {
         "CREATE POLICY everything ON ledger_orders USING (true);\nDO $$");
     assertThat(run(1, GRANT)).contains("business-grants.sql:2: ", "--create-tables");
     assertThat(run(0, CREATE)).containsSubsequence("Ran topics/business-tables", "Ran " + TABLES);
-    migrate();
+    migrate("orders");
     as(user("orders-ledger-consume")).execute("INSERT INTO ledger_orders VALUES ('A-1', 1)");
     admin.execute("SELECT outbox_put('orders', '{}')");
     assertThat(run(0, CREATE)).contains("Skipped " + TABLES).doesNotContain("Job migrate");
@@ -98,6 +98,26 @@ class GrantTest {
 
     as(user("orders-migrate")).execute("REVOKE ALL ON transactional_inbox FROM twinbox_reconcile");
     assertThat(run(0, GRANT)).contains("run the Job migrate again");
+  }
+
+  @Test
+  void theServiceOnCloudRunMigratesAppliesAndReconcilesAndPodsCanJoinIt() {
+    project = project.resolve("served");
+    run(0, "init DIR --cloud-run --topic=sales --google-project=shop-1");
+    assertThat(run(1, CREATE)).contains("lacks these users: sales-migrate@shop-1.iam.");
+    createUsers("sales", "migrate");
+    run(0, CREATE);
+    migrate("sales");
+    as(user("sales-migrate")).execute("INSERT INTO ledger_sales VALUES ('A-1', 1)");
+    assertThat(as(user("sales-migrate")).queryForList("TABLE ledger_sales")).hasSize(1);
+    admin.execute("SELECT outbox_put('sales', '{}')");
+
+    run(0, "init DIR --kubernetes");
+    createUsers("sales", "dispatch", "maintain");
+    createUsers("sales-ledger", "consume", "maintain");
+    run(0, GRANT);
+    as(user("sales-ledger-consume")).execute("INSERT INTO ledger_sales VALUES ('A-2', 1)");
+    assertThat(as(user("sales-dispatch")).queryForList("TABLE pubsub_outbox")).hasSize(1);
   }
 
   @ParameterizedTest
@@ -166,9 +186,9 @@ class GrantTest {
     }
   }
 
-  private void migrate() {
+  private void migrate(String topic) {
     Flyway.configure()
-        .dataSource(as(user("orders-migrate")).getDataSource())
+        .dataSource(as(user(topic + "-migrate")).getDataSource())
         .locations("classpath:sql/schema")
         .table("twinbox_schema_history")
         .baselineOnMigrate(true)

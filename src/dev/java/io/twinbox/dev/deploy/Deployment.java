@@ -1,11 +1,15 @@
 package io.twinbox.dev.deploy;
 
+import io.twinbox.config.TopicSettings;
+import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.core.env.PropertyResolver;
 
 /** Adds new topics and consumers to the overlay and Terraform configuration of each environment. */
 public record Deployment(Templates templates) {
@@ -13,11 +17,13 @@ public record Deployment(Templates templates) {
   private static final String MODULE = "(?ms)^module \"twinbox\".*?";
 
   /** Writes what all folders share. */
-  public void create(String googleProject, String region) throws IOException {
+  public void create(boolean cloudRun, String googleProject, String region) throws IOException {
     SharedFiles shared = new SharedFiles(templates.project());
     shared.write();
     templates.out().println("Created " + shared.dir().normalize());
-    templates.write("project.kustomization.yaml", file("kustomization.yaml"));
+    if (!cloudRun) {
+      templates.write("project.kustomization.yaml", file("kustomization.yaml"));
+    }
     templates.write("environment.properties", file("environment.properties"));
     templates.write("main.tf", file("main.tf"));
     templates.write("gitignore", file(".gitignore"));
@@ -27,6 +33,62 @@ public record Deployment(Templates templates) {
         replace(name, "europe-west1", region);
         replace(name, "my-project", googleProject);
       }
+    }
+    if (cloudRun) {
+      addPlatform(true);
+      replace("main.tf", "  cloud_run ", "  kubernetes   = false\n  cloud_run ");
+      replace("environment.properties", "the pods run", "the service runs");
+      addInstance();
+      replace("instance.tf", "\"default\"", "null\n  tier    = \"db-custom-1-3840\"");
+      replace("../README.md", "docs/deploy.md", "docs/cloud-run.md");
+      replace("../topics/README.md", "docs/deploy.md", "docs/cloud-run.md");
+    }
+  }
+
+  /** Both platforms share main.tf, so that Terraform keeps the topics and the database. */
+  void addPlatform(boolean cloudRun) throws IOException {
+    if (cloudRun) {
+      for (String name : List.of(Environment.CLOUD_RUN, "Dockerfile", "Dockerfile.dockerignore")) {
+        templates.write(name, file(name));
+      }
+      templates.write("service.properties", file(Environment.SETTINGS));
+      edit(
+          file("main.tf"),
+          "(?m)^( *migrate_with *=.*\\R)( *cloud_run *=.*\\R)?",
+          "$1  cloud_run    = true\n",
+          "set cloud_run = true");
+    } else {
+      templates.write("project.kustomization.yaml", file("kustomization.yaml"));
+      replace("kustomization.yaml", ".properties]", ".properties, " + Environment.SETTINGS + "]");
+      edit(file("main.tf"), "(kubernetes *= *)false", "$1true", "set kubernetes = true");
+    }
+  }
+
+  /** Adds a folder that exists to main.tf. It may be both a topic and its consumer. */
+  void addEntries(Path dir) throws IOException {
+    PropertyResolver settings = TopicSettings.read(dir, Map.of());
+    String topic = settings.getProperty("topic.name");
+    if (templates.consumer() == null) {
+      addTopicEntry(topic.equals(templates.topic()) ? "" : "      topic    = \"" + topic + "\"\n");
+    }
+    if (Folders.hasHandler(dir)) {
+      addConsumerEntry(topic, settings.getProperty("subscription.name"));
+    }
+  }
+
+  /** Gives a folder that exists its pods. check --fix corrects the list of files. */
+  void addOverlay(Path dir, String migrateWith) throws IOException {
+    boolean isTopic = templates.consumer() == null;
+    Path overlay = dir.resolve("kustomization.yaml");
+    templates.write((isTopic ? "topic" : "consumer") + ".kustomization.yaml", overlay);
+    addFolder(isTopic ? "%TOPIC%" : "%TOPIC%/%CONSUMER%");
+    String more =
+        (templates.fill("%NAME%").equals(migrateWith) ? "$1migrate\n" : "")
+            + (Folders.hasQuery(dir) ? "$1produce\n" : "")
+            + (isTopic && Folders.hasHandler(dir) ? "$1consume\n" : "");
+    edit(overlay, "(.*/processes/)maintain\\R", more + "$0", "list the folder's processes");
+    if (!Folders.totals(dir).isEmpty()) {
+      edit(overlay, "(.*/components/)monitoring\\R", "$0$1reconcile\n", "add components/reconcile");
     }
   }
 
@@ -39,12 +101,17 @@ public record Deployment(Templates templates) {
   public void addCluster() throws IOException {
     templates.write("cluster.tf", file("cluster.tf"));
     addInstance();
-    replace("instance.tf", "\"default\"", "module.twinbox_cluster.network");
+    String network = "module.twinbox_cluster.network";
+    edit(
+        file("instance.tf"),
+        "(network *= *)(\"default\"|null)",
+        "$1" + network,
+        "set network = " + network);
   }
 
   private void addInstance() throws IOException {
     templates.write("instance.tf", file("instance.tf"));
-    replace("main.tf", "= \"twinbox\"", "= module.twinbox_instance.name");
+    replace("main.tf", "instance     = \"twinbox\"", "instance     = module.twinbox_instance.name");
   }
 
   /** The consumer migrates an instance of its own. Another project publishes the topic. */
@@ -65,53 +132,69 @@ public record Deployment(Templates templates) {
 
   /** Changes a file that this command has created, and no other. */
   private void replace(String name, String old, String text) throws IOException {
-    Path file = file(name);
-    if (templates.reported().contains(file)) {
+    Path file = file(name).normalize();
+    if (templates.reported().stream().map(Path::normalize).anyMatch(file::equals)) {
       Files.writeString(
           file, Files.readString(file).replace(templates.fill(old), templates.fill(text)));
     }
   }
 
   public void addTopic() throws IOException {
-    templates.write("topic.kustomization.yaml", topicOverlay());
+    if (hasPods()) {
+      templates.write("topic.kustomization.yaml", topicOverlay());
+    }
     addFolder("%TOPIC%");
+    addTopicEntry("");
+  }
+
+  private void addTopicEntry(String lines) throws IOException {
     insertEverywhere(
         "main.tf",
         MODULE + "^ *topics *= *\\{\\R",
-        "    %TOPIC% = {\n      datasets = []\n    }\n");
+        "    %TOPIC% = {\n" + lines + "      datasets = []\n    }\n");
   }
 
   public void addQuery() throws IOException {
     addProcess("produce");
     insert(topicOverlay(), "(?m)^ {6}- topic.properties\\R", "      - query.sql\n");
     for (Path dir : environments()) {
-      insert(
+      edit(
           dir.resolve("main.tf"),
           MODULE + "^ *%TOPIC% *= *\\{\\s*datasets *= *\\[(?=])",
-          "\"shop\"",
-          "datasets = [\"shop\"] to the topic %TOPIC%");
+          "$0\"shop\"",
+          "add datasets = [\"shop\"] to the topic %TOPIC%");
     }
   }
 
   public void addConsumer() throws IOException {
     Path dir = templates.consumerDir();
-    templates.write("consumer.kustomization.yaml", dir.resolve("kustomization.yaml"));
+    if (hasPods()) {
+      templates.write("consumer.kustomization.yaml", dir.resolve("kustomization.yaml"));
+    }
     templates.write("business-grants.sql", dir.resolve("business-grants.sql"));
     addFolder("%TOPIC%/%CONSUMER%");
+    addConsumerEntry("%TOPIC%", "%TOPIC%-%CONSUMER%");
+    if (hasPods()) {
+      String names = "In production, this consumer's workloads and accounts are named %NAME%-*.";
+      templates.out().println(templates.fill(names));
+    }
+  }
+
+  private void addConsumerEntry(String topic, String subscription) throws IOException {
     insertEverywhere(
         "main.tf",
         MODULE + "^ *consumers *= *\\{\\R",
         """
-            %NAME% = {
-              topic        = "%TOPIC%"
-              subscription = "%TOPIC%-%CONSUMER%"
+            %%NAME%% = {
+              topic        = "%s"
+              subscription = "%s"
             }
-        """);
-    templates
-        .out()
-        .println(
-            templates.fill(
-                "In production, this consumer's workloads and accounts are named %NAME%-*."));
+        """
+            .formatted(topic, subscription));
+  }
+
+  private boolean hasPods() {
+    return environments().stream().map(Environment::new).anyMatch(Environment::hasKubernetes);
   }
 
   private void addProcess(String process) throws IOException {
@@ -133,25 +216,30 @@ public record Deployment(Templates templates) {
 
   private void insertEverywhere(String file, String after, String lines) throws IOException {
     for (Path dir : environments()) {
-      insert(dir.resolve(file), after, lines);
+      if (file.equals("main.tf") || new Environment(dir).hasKubernetes()) {
+        insert(dir.resolve(file), after, lines);
+      }
     }
   }
 
   private void insert(Path file, String after, String lines) throws IOException {
-    insert(file, after, lines, "this:\n" + lines.stripTrailing());
+    if (file.endsWith("main.tf") || hasPods()) {
+      edit(file, after, "$0" + lines, "add this:\n" + lines.stripTrailing());
+    }
   }
 
-  /** If the file has been rearranged, this says what to add instead. */
-  private void insert(Path file, String after, String addition, String description)
+  /** If the file has been rearranged, this says what to do instead. */
+  private void edit(Path file, String pattern, String replacement, String description)
       throws IOException {
     String text = Files.exists(file) ? Files.readString(file) : "";
-    Matcher place = Pattern.compile(templates.fill(after)).matcher(text);
+    Matcher place = Pattern.compile(templates.fill(pattern)).matcher(text);
     if (place.find()) {
-      String lines = templates.fill(addition).replace("\n", text.contains("\r\n") ? "\r\n" : "\n");
-      Files.writeString(file, text.substring(0, place.end()) + lines + text.substring(place.end()));
+      String lines =
+          templates.fill(replacement).replace("\n", text.contains("\r\n") ? "\r\n" : "\n");
+      Files.writeString(file, place.replaceFirst(lines));
       templates.changed(file);
     } else {
-      templates.out().printf("In %s, add %s%n", file.normalize(), templates.fill(description));
+      templates.out().printf("In %s, %s%n", file.normalize(), templates.fill(description));
     }
   }
 

@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,24 +34,38 @@ public final class DeploymentCheck {
   private final String overlay;
   private final List<Finding> mistakes = new ArrayList<>();
 
-  private DeploymentCheck(Path folder) {
+  /** Whether this checks the service on Cloud Run, which runs whatever the folder has. */
+  private final boolean isServed;
+
+  private DeploymentCheck(Path folder, boolean isServed) {
+    this.isServed = isServed;
     this.folder = folder;
     this.overlay = withoutHashComments(folder.resolve(OVERLAY));
   }
 
   public static List<Finding> check(Path folder, Consumer<Finding> warnings) {
-    DeploymentCheck check = new DeploymentCheck(folder);
+    DeploymentCheck check = new DeploymentCheck(folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
-    if (check.overlay.contains("k8s/processes/") && prefix.find()) {
-      check.checkOverlay(warnings);
-      check.checkProject(prefix.group(1), warnings);
+    Set<Finding> found = new LinkedHashSet<>();
+    boolean hasPods = check.overlay.contains("k8s/processes/") && prefix.find();
+    if (hasPods) {
+      check.checkOverlay(found::add);
+      check.checkProject(prefix.group(1), found::add);
     }
+    for (Environment environment : check.environments()) {
+      String path = check.pathFrom(environment.dir().resolveSibling("topics"));
+      if (environment.hasCloudRun() && !path.startsWith("..")) {
+        String name = hasPods ? prefix.group(1) : Templates.prefix(path.replace('/', '-'));
+        new DeploymentCheck(folder, true).checkTerraform(environment, name, found::add);
+      }
+    }
+    found.forEach(warnings);
     return check.mistakes;
   }
 
   /** Returns the account of each process that a folder runs. */
   public static Map<String, String> accounts(Path folder) {
-    DeploymentCheck check = new DeploymentCheck(folder);
+    DeploymentCheck check = new DeploymentCheck(folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
     Map<String, String> accounts = new HashMap<>();
     if (prefix.find()) {
@@ -108,12 +124,15 @@ public final class DeploymentCheck {
     }
   }
 
+  private List<Environment> environments() {
+    return Folders.project(folder).stream()
+        .flatMap(project -> Environment.in(project).stream())
+        .toList();
+  }
+
   private void checkProject(String name, Consumer<Finding> warnings) {
-    List<Environment> all =
-        Folders.project(folder).stream()
-            .flatMap(project -> Environment.in(project).stream())
-            .toList();
-    boolean isListed = all.isEmpty();
+    List<Environment> all = environments();
+    boolean isListed = all.isEmpty() || all.stream().anyMatch(Environment::hasCloudRun);
     for (Environment environment : all) {
       Path deploy = environment.dir();
       if (has(
@@ -151,12 +170,12 @@ public final class DeploymentCheck {
         && !name.equals(subscription)
         && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
       missing = "subscription = \"%s\" for %s".formatted(subscription, name);
-    } else if (reconciles() && !readsBigQuery && !hasAccount) {
+    } else if (reconciles() && !readsBigQuery && !hasAccount && !isServed) {
       missing = "reconcile = true for " + name;
     } else if (reconciles() && readsBigQuery && !hasDatasets) {
       missing = "reconcile_datasets for %s, the datasets that its totals read".formatted(name);
     }
-    if (hasAccount && !reconciles()) {
+    if (hasAccount && !reconciles() && !environment.hasCloudRun()) {
       warnings.accept(
           finding(
               folder.resolve(OVERLAY),
@@ -227,11 +246,14 @@ public final class DeploymentCheck {
   }
 
   private boolean runs(String process) {
+    if (isServed) {
+      return process.equals("produce") ? Folders.hasQuery(folder) : Folders.hasHandler(folder);
+    }
     return overlay.contains("k8s/processes/" + process);
   }
 
   private boolean reconciles() {
-    return overlay.contains("components/reconcile");
+    return isServed || overlay.contains("components/reconcile");
   }
 
   private String pathFrom(Path deploy) {

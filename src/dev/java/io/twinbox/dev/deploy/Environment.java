@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,14 +27,37 @@ import java.util.stream.Stream;
 public record Environment(Path dir) {
 
   public static final String SETTINGS = "settings.properties";
+  public static final String CLOUD_RUN = "cloud-run.tf";
   static final String PROJECT = "GOOGLE_CLOUD_PROJECT";
   private static final String ACCOUNT = "${SERVICE_ACCOUNT}";
 
   public static List<Environment> in(Path project) {
     return Folders.list(project, "deploy*").stream()
-        .filter(dir -> withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment"))
+        .filter(
+            dir ->
+                withoutComments(dir.resolve(Kustomization.FILE)).contains("k8s/environment")
+                    || new Environment(dir).hasCloudRun())
         .map(dir -> new Environment(dir.normalize()))
         .toList();
+  }
+
+  public boolean hasCloudRun() {
+    return withoutComments(dir.resolve(CLOUD_RUN)).contains("deploy/terraform/cloud-run");
+  }
+
+  public boolean hasKubernetes() {
+    return !hasCloudRun() || Files.exists(dir.resolve(Kustomization.FILE));
+  }
+
+  /** The key of the folder whose migrate account owns the tables, and runs on Cloud Run. */
+  public String migrateWith() {
+    Path file = dir.resolve("main.tf");
+    Matcher key = Pattern.compile("migrate_with *= *\"([\\w-]+)\"").matcher(withoutComments(file));
+    if (!key.find()) {
+      throw new IllegalArgumentException(
+          "In %s, write migrate_with as a name in quotes.".formatted(file));
+    }
+    return key.group(1);
   }
 
   /** Those that deploy some of the same folders. The rest are other parts of one system. */
@@ -49,6 +74,12 @@ public record Environment(Path dir) {
 
   /** The topics and consumers that it deploys. */
   public List<Path> folders() {
+    return hasCloudRun()
+        ? Folders.in(List.of(dir.resolve("../topics").normalize()))
+        : foldersWithPods();
+  }
+
+  public List<Path> foldersWithPods() {
     return new Kustomization(dir)
         .resources().stream()
             .map(entry -> dir.resolve(entry.path()).normalize())
@@ -60,7 +91,9 @@ public record Environment(Path dir) {
   public Map<String, String> variables() {
     Kustomization overlay = new Kustomization(dir);
     List<String> lines = new ArrayList<>(overlay.environment("literals"));
-    overlay.environment("envs").stream()
+    List<String> files =
+        hasKubernetes() ? overlay.environment("envs") : List.of("environment.properties", SETTINGS);
+    files.stream()
         .map(dir::resolve)
         .filter(Files::isRegularFile)
         .forEach(file -> lines.addAll(TopicFile.read(file).lines().toList()));

@@ -103,6 +103,7 @@ public final class EnvironmentCheck {
     Map<String, String> variables = one.variables();
     Path file = one.dir().resolve(Environment.SETTINGS);
     if (Files.exists(file)
+        && one.hasKubernetes()
         && !withoutComments(one.dir().resolve(Kustomization.FILE)).contains(Environment.SETTINGS)) {
       warn(
           one.dir().resolve(Kustomization.FILE),
@@ -216,7 +217,8 @@ public final class EnvironmentCheck {
     Path file = one.dir().resolve(Kustomization.FILE);
     for (Path folder : other.folders()) {
       String path = Folders.absolute(one.dir()).relativize(Folders.absolute(folder)).toString();
-      if (find(Pattern.quote(path) + "/?(?![\\w/.-])", TopicFile.read(file)).isEmpty()) {
+      if (!one.hasCloudRun()
+          && find(Pattern.quote(path) + "/?(?![\\w/.-])", TopicFile.read(file)).isEmpty()) {
         warn(
             file,
             "resources",

@@ -167,7 +167,7 @@ public record Templates(
             entry("CONSUMER", String.valueOf(consumer)),
             entry("SOURCE", "shop." + sqlName(topic)),
             entry("TABLE", sqlName(consumer + "_" + topic)),
-            entry("NAME", prefix(topic + "-" + consumer)),
+            entry("NAME", consumer == null ? topic : prefix(topic + "-" + consumer)),
             entry("DEPLOY", Folders.name(new SharedFiles(project).deployDir())));
     return TOKEN
         .matcher(text)
@@ -175,7 +175,7 @@ public record Templates(
   }
 
   /** Begins the names of a consumer's workloads and accounts. */
-  private static String prefix(String name) {
+  static String prefix(String name) {
     return name.length() <= MAX_PREFIX_LENGTH
         ? name
         : "%s%04x".formatted(name.substring(0, MAX_PREFIX_LENGTH - 4), name.hashCode() & 0xffff);
