@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.command.check.DeployedSchedule;
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.command.check.RemovedFolders;
@@ -61,7 +62,7 @@ final class CheckCommand implements Callable<Integer> {
       description = "Also check the SQL statements against the database at SPRING_DATASOURCE_URL")
   private boolean database;
 
-  @Option(names = "--fix", description = "Bring the lists in kustomization.yaml up to date")
+  @Option(names = "--fix", description = "Update the lists and the schedule in kustomization.yaml")
   private boolean fix;
 
   /**
@@ -109,6 +110,9 @@ final class CheckCommand implements Callable<Integer> {
           } catch (StartupException | IllegalArgumentException e) {
             mistakes.add(e.getMessage());
           }
+        }
+        if (canParse) {
+          mistakes.addAll(DeployedSchedule.check(folder, fix ? out::println : null));
         }
         if (mistakes.isEmpty() && local != null) {
           checkQuery(folder);

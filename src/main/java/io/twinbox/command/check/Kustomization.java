@@ -69,6 +69,10 @@ public final class Kustomization {
     return value(root, "resources").flatMap(Kustomization::entries).toList();
   }
 
+  List<Entry> transformers() {
+    return value(root, "transformers").flatMap(Kustomization::entries).toList();
+  }
+
   /** Returns the files of all ConfigMaps. Those of the one that pods mount, topic, come last. */
   public List<Entry> files() {
     return value(root, "configMapGenerator")
