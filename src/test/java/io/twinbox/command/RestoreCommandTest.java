@@ -207,6 +207,11 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     assertThat(err.toString()).contains("produce has yet to read the lost rows of orders");
     assertThat(count("twinbox_hold")).isOne();
 
+    jdbc.execute("UPDATE produce_run SET started_at = now() - interval '30 days'");
+    jdbc.execute(
+        "INSERT INTO twinbox_tick VALUES ('produce', 'orders', 's', '0 6 1 * * UTC', now(), now())");
+    assertThat(commit("restore")).as("a monthly run is due").isOne();
+
     jdbc.update(run, "0");
     repair("restore");
   }

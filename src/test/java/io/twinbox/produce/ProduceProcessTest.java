@@ -54,7 +54,11 @@ class ProduceProcessTest {
   }
 
   private TwinboxProcess produce() {
-    return TwinboxProcess.classes("produce")
+    return start(TwinboxProcess.classes("produce"));
+  }
+
+  private TwinboxProcess start(TwinboxProcess.Launch process) {
+    return process
         .with(
             "TWINBOX_ROUTES",
             "produce",
@@ -83,7 +87,7 @@ class ProduceProcessTest {
 
   @Test
   @Tag("slow")
-  void aPauseEndsARunAndNoRowIsSkipped() {
+  void aPauseEndsARunAndNoRowIsSkipped() throws Exception {
     addRows(0, 2_000, "");
     bigQuery.faults().rowsPerSecond(1);
     try (TwinboxProcess process = produce()) {
@@ -102,7 +106,17 @@ class ProduceProcessTest {
     assertThat(count("produce_run")).isOne();
 
     jdbc.queryForList("SELECT twinbox_resume('produce', 'orders', 'fixed')");
-    try (TwinboxProcess process = produce()) {
+    Files.writeString(topicDir.resolve("topic.properties"), "topic.name=orders");
+    TwinboxProcess.Launch command =
+        TwinboxProcess.java(
+            "produce",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "io.twinbox.TwinboxApplication",
+            "produce",
+            "--topic=orders");
+    try (TwinboxProcess process = start(command)) {
       assertThat(process.exitCode(PATIENCE)).as(process.output()).isZero();
     }
     assertThat(count("pubsub_outbox")).isEqualTo(2_000);
