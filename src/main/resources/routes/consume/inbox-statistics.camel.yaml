@@ -6,7 +6,7 @@
       uri: scheduler
       parameters:
         name: inbox-statistics
-        delay: 1s
+        delay: "{{twinbox.consume.statistics-interval}}"
         exceptionHandler: "#bean:logAndRetry"
       steps:
         - to:

@@ -4,6 +4,7 @@ import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
@@ -20,4 +21,5 @@ public record ConsumeProperties(
     @Min(1) @Max(500) int batchSize,
     @Min(1) int maxAttempts,
     boolean keepOrder,
+    @DurationMin(millis = 10) @DurationMax(seconds = 5) Duration pollInterval,
     @DurationUnit(ChronoUnit.SECONDS) @DurationMin(millis = 1) Duration lockTimeout) {}

@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -53,13 +54,16 @@ final class Lanes {
   private final Pace pace;
   private final Pause pause;
   private final long memoryLimit;
+  private final Semaphore oversized;
   private long memoryInUse;
   private boolean storedAreWaiting;
 
   /**
+   * @param oversized is held while a message needs more than the memory limit
    * @param maxDraining how many lanes may keep their turn; fewer than there are threads
    */
-  Lanes(Pace pace, Pause pause, long memoryLimit, int maxDraining) {
+  Lanes(Pace pace, Pause pause, long memoryLimit, Semaphore oversized, int maxDraining) {
+    this.oversized = oversized;
     this.maxDraining = maxDraining;
     this.pace = pace;
     this.pause = pause;
@@ -145,7 +149,7 @@ final class Lanes {
   private Lane removeNext() {
     boolean paused = !pause.tryBegin();
     Lane next = firstThatFitsInMemory(filter(inOrder(), lane -> !paused || isStored(lane)));
-    if (next != null && acquirePermit(next)) {
+    if (next != null && acquireMemoryAndPermit(next)) {
       open.remove(next);
       if (paused) {
         pause.handOver();
@@ -171,13 +175,25 @@ final class Lanes {
     while (lanes.hasNext()) {
       Lane lane = lanes.next();
       long memory = lane.messages.element().memory();
-      boolean fits = memoryInUse == 0 || memoryInUse + memory <= memoryLimit;
+      boolean fits =
+          memoryInUse + memory <= memoryLimit
+              || (memoryInUse == 0 && oversized.availablePermits() > 0);
       if (memory == 0 || (fits && !largeOneWaits)) {
         return lane;
       }
       largeOneWaits = true;
     }
     return null;
+  }
+
+  private boolean acquireMemoryAndPermit(Lane lane) {
+    int needed = lane.messages.element().memory() > memoryLimit ? 1 : 0;
+    if (!oversized.tryAcquire(needed)) {
+      return false;
+    }
+    boolean acquired = acquirePermit(lane);
+    oversized.release(acquired ? 0 : needed);
+    return acquired;
   }
 
   /** A stored message has its permit already, and one that is held back makes no call. */
@@ -257,6 +273,9 @@ final class Lanes {
   synchronized void release(Run run, boolean finished) {
     for (Delivery delivery : run.messages) {
       memoryInUse -= delivery.memory();
+      if (delivery.memory() > memoryLimit) {
+        oversized.release();
+      }
       if (finished) {
         run.lane.messages.remove(delivery);
       }

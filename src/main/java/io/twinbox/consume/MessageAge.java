@@ -1,7 +1,7 @@
 package io.twinbox.consume;
 
 import com.google.protobuf.util.Timestamps;
-import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.twinbox.config.ConditionalOnRouteSet;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +15,11 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet("consume")
 class MessageAge implements Processor {
 
-  private final Timer age = Metrics.timer("twinbox.event.age");
+  private final Timer age;
+
+  MessageAge(MeterRegistry meters) {
+    age = meters.timer("twinbox.event.age");
+  }
 
   @Override
   public void process(Exchange exchange) {

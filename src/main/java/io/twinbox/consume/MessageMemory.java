@@ -10,6 +10,7 @@ import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.camel.WatchedStep;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
 import org.apache.camel.model.UnmarshalDefinition;
@@ -28,12 +29,6 @@ class MessageMemory implements Processor {
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-  /** For the payloads of messages that have been received. */
-  static final long FOR_PAYLOADS = Math.min(HEAP / 10, 100_000_000);
-
-  /** For messages that are being applied. One that needs more is the only large one. */
-  static final long FOR_HANDLERS = HEAP / 3;
-
   /** As bytes, as a string, in a parser's buffer and in a statement. */
   private static final int COPIES = 8;
 
@@ -44,15 +39,22 @@ class MessageMemory implements Processor {
 
   private final String presumeDead = SqlResources.read("sql/consume/presume-dead.sql");
   private final JdbcTemplate jdbc;
+  final HeapShare share;
 
-  MessageMemory(JdbcTemplate jdbc) {
+  /**
+   * @param share is present if the process runs several folders
+   */
+  MessageMemory(JdbcTemplate jdbc, Optional<HeapShare> share) {
+    this.share = share.orElseGet(() -> new HeapShare(1));
     this.jdbc = jdbc;
   }
 
   /** Estimates the bytes that a handler needs, or returns 0 if every thread could spare them. */
-  static long neededFor(ByteString payload, int threads) {
+  long neededFor(ByteString payload, int threads) {
     long size = payload.size();
-    return size * MAX_GROWTH * threads < FOR_PAYLOADS ? 0 : size * COPIES + parsedSize(payload);
+    return size * MAX_GROWTH * threads < share.forPayloads()
+        ? 0
+        : size * COPIES + parsedSize(payload);
   }
 
   /** The bytes of a document's maps, lists and values, without their text. */
@@ -83,7 +85,7 @@ class MessageMemory implements Processor {
   @Override
   public void process(Exchange exchange) {
     Delivery delivery = Delivery.of(exchange);
-    if (delivery.memory() <= HEAP / 2) {
+    if (!share.isRisky(delivery.memory())) {
       return;
     }
     if (!delivery.isStored()) {

@@ -49,6 +49,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private final MessageKey keys;
   private final ProducerTemplate routes;
   private final Pause pause;
+  private final Duration pollInterval;
   private volatile Consumer replay;
 
   /** The current poll's permits that no message has got yet. */
@@ -58,7 +59,13 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private long bytesInProgress;
   private boolean mayBeMore;
 
-  StoredMessages(Workers workers, MessageKey keys, ProducerTemplate routes, Pause consumePause) {
+  StoredMessages(
+      Workers workers,
+      MessageKey keys,
+      ProducerTemplate routes,
+      Pause consumePause,
+      ConsumeProperties properties) {
+    this.pollInterval = properties.pollInterval();
     this.pause = consumePause;
     this.workers = workers;
     this.keys = keys;
@@ -94,7 +101,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   @SuppressWarnings("WaitNotInLoop") // The scheduler is the loop.
   private synchronized int awaitNextPoll() throws InterruptedException {
     if (!mayBeMore) {
-      wait(PAUSE.toMillis());
+      wait(pollInterval.toMillis());
     }
     mayBeMore = false;
     return bytesInProgress > 1_000_000 ? 0 : Math.max(1, workers.count() * 3 / 4) - inProgress;

@@ -57,6 +57,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
   private final Workers workers;
   private final MessageKey keys;
   private final long maxMessages;
+  private final long maxBytes;
   private final AtomicBoolean hasWarnedOfOrder = new AtomicBoolean();
   private AckScheduler acks;
   private AtomicBoolean open;
@@ -79,6 +80,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
     Registry beans = endpoint.getCamelContext().getRegistry();
     this.workers = beans.mandatoryFindSingleByType(Workers.class);
     this.keys = beans.mandatoryFindSingleByType(MessageKey.class);
+    this.maxBytes = beans.mandatoryFindSingleByType(MessageMemory.class).share.forPayloads();
     // A pod that held the whole backlog would leave the other pods' shares of the rate unused.
     Double rate = beans.mandatoryFindSingleByType(CallProperties.class).requestsPerSecond();
     boolean isLimited =
@@ -117,7 +119,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
             .setFlowControlSettings(
                 FlowControlSettings.newBuilder()
                     .setMaxOutstandingElementCount(maxMessages)
-                    .setMaxOutstandingRequestBytes(MessageMemory.FOR_PAYLOADS)
+                    .setMaxOutstandingRequestBytes(maxBytes)
                     .build())
             .setSubscriberShutdownSettings(
                 SubscriberShutdownSettings.newBuilder()
@@ -221,6 +223,11 @@ public class SubscriptionConsumer extends DefaultConsumer {
   /** Finishes the messages that are being handled, and gives back the rest. */
   @Override
   protected void doStop() throws Exception {
+    if (subscriber == null) {
+      // Camel also stops a route that it has built, but never started.
+      super.doStop();
+      return;
+    }
     ApiService client;
     synchronized (this) {
       open.set(false);

@@ -23,6 +23,7 @@ class Workers implements DisposableBean {
   private final ExecutorService threads;
   private final int count;
   private final Lanes lanes;
+  private final MessageMemory memory;
   private final IdempotentCaller calls;
   private final SharedTransaction shared;
   private final DeadLetters deadLetters;
@@ -31,11 +32,13 @@ class Workers implements DisposableBean {
 
   Workers(
       LockWaits lockWaits,
+      MessageMemory memory,
       IdempotentCaller calls,
       SharedTransaction shared,
       DeadLetters deadLetters,
       Pause consumePause,
       LogAndRetry log) {
+    this.memory = memory;
     this.pause = consumePause;
     this.calls = calls;
     this.shared = shared;
@@ -45,7 +48,11 @@ class Workers implements DisposableBean {
     // A service's pace may allow so few calls at once that draining lanes would get them all.
     lanes =
         new Lanes(
-            calls.pace(), pause, MessageMemory.FOR_HANDLERS, calls.hasRoute() ? 0 : count / 2);
+            calls.pace(),
+            pause,
+            memory.share.forHandlers(),
+            memory.share.oversized(),
+            calls.hasRoute() ? 0 : count / 2);
     threads = Executors.newFixedThreadPool(count, new CustomizableThreadFactory("consume-"));
     for (int i = 0; i < count; i++) {
       threads.execute(this::work);
@@ -57,7 +64,7 @@ class Workers implements DisposableBean {
   }
 
   void add(Delivery delivery) {
-    delivery.needsMemory(MessageMemory.neededFor(delivery.message.getData(), count));
+    delivery.needsMemory(memory.neededFor(delivery.message.getData(), count));
     lanes.add(delivery);
   }
 

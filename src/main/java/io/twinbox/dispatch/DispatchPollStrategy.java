@@ -1,5 +1,6 @@
 package io.twinbox.dispatch;
 
+import com.google.common.primitives.Longs;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.Pause;
 import io.twinbox.errors.Causes;
@@ -20,7 +21,7 @@ import org.springframework.stereotype.Component;
 public class DispatchPollStrategy implements PollingConsumerPollStrategy, ExceptionHandler {
 
   /** A longer sleep would delay a shutdown, and the second thread of a backlog. */
-  private static final long MAX_SLEEP_MILLIS = 100;
+  private final long maxSleepMillis;
 
   private final Map<Endpoint, PollSchedule> schedules = new ConcurrentHashMap<>();
   private final DispatchProperties properties;
@@ -31,13 +32,14 @@ public class DispatchPollStrategy implements PollingConsumerPollStrategy, Except
     this.properties = properties;
     this.pause = dispatchPause;
     this.log = log;
+    this.maxSleepMillis = Longs.constrainToRange(properties.pollInterval().toMillis(), 100, 500);
   }
 
   @Override
   public boolean begin(Consumer consumer, Endpoint endpoint) {
-    long left = pause.allowsWork() ? schedule(endpoint).takeTurn(now()) : MAX_SLEEP_MILLIS;
+    long left = pause.allowsWork() ? schedule(endpoint).takeTurn(now()) : maxSleepMillis;
     try {
-      TimeUnit.MILLISECONDS.sleep(Math.min(left, MAX_SLEEP_MILLIS));
+      TimeUnit.MILLISECONDS.sleep(Math.min(left, maxSleepMillis));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

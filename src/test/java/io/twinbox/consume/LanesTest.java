@@ -14,6 +14,8 @@ import io.twinbox.handler.call.Pace;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +27,8 @@ class LanesTest {
   private boolean paused;
   private final Pause pause =
       mock(Pause.class, call -> call.getMethod().getReturnType() == boolean.class ? !paused : null);
-  private Lanes lanes = new Lanes(pace, pause, 100, 0);
+  private final Semaphore oversized = new Semaphore(1);
+  private Lanes lanes = new Lanes(pace, pause, 100, oversized, 0);
 
   private void add(String key, String orderingKey, long memory) {
     add(key, orderingKey, memory, null);
@@ -70,10 +73,24 @@ class LanesTest {
     next("behind it");
   }
 
+  @Test
+  void onlyOneConsumerOfAProcessExceedsItsShareOfMemory() throws InterruptedException {
+    Lanes ofOtherConsumer = lanes;
+    add("first", "", 500);
+    Run first = next("first");
+    lanes = new Lanes(pace, pause, 100, oversized, 0);
+    add("second", "", 500);
+    add("small", "", 0);
+
+    next("small");
+    ofOtherConsumer.release(first, true);
+    next("second");
+  }
+
   /** Pub/Sub gives a new pod only ordering keys of which the others hold no message. */
   @Test
   void someLanesAreDrainedWhileTheOthersTakeTurns() throws InterruptedException {
-    lanes = new Lanes(pace, pause, 100, 1);
+    lanes = new Lanes(pace, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
       for (String orderingKey : List.of("A", "B", "C")) {
         add(orderingKey + i, orderingKey, 0);
@@ -98,7 +115,7 @@ class LanesTest {
   /** Its attempt is counted already, and the pause must not cost it one. */
   @Test
   void aStoredMessageThatWasTakenBeforeAPauseStillBegins() throws InterruptedException {
-    lanes = new Lanes(pace, pause, 100, 1);
+    lanes = new Lanes(pace, pause, 100, oversized, 1);
     add("first", "A", 0);
     add("second", "A", 0);
     Run first = next("first");
@@ -176,6 +193,8 @@ class LanesTest {
   }
 
   private static long needed(String payload) {
-    return MessageMemory.neededFor(ByteString.copyFromUtf8(payload), 200) >> 20;
+    return new MessageMemory(null, Optional.empty())
+            .neededFor(ByteString.copyFromUtf8(payload), 200)
+        >> 20;
   }
 }

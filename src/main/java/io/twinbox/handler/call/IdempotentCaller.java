@@ -1,6 +1,6 @@
 package io.twinbox.handler.call;
 
-import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.TwinboxProperties;
@@ -55,9 +55,9 @@ public class IdempotentCaller {
   private final boolean atMostOnce;
   private final long repeatSeconds;
   private final Pace pace;
-  private final Timer answered = Metrics.timer("twinbox.call", "outcome", "answered");
-  private final Timer refused = Metrics.timer("twinbox.call", "outcome", "refused");
-  private final Timer outage = Metrics.timer("twinbox.call", "outcome", "outage");
+  private final Timer answered;
+  private final Timer refused;
+  private final Timer outage;
 
   private volatile boolean hasRoute;
 
@@ -71,7 +71,11 @@ public class IdempotentCaller {
       OpenCalls openCalls,
       SettingsVersion settings,
       TwinboxProperties properties,
-      CallProperties calls) {
+      CallProperties calls,
+      MeterRegistry meters) {
+    this.answered = meters.timer("twinbox.call", "outcome", "answered");
+    this.refused = meters.timer("twinbox.call", "outcome", "refused");
+    this.outage = meters.timer("twinbox.call", "outcome", "outage");
     this.atMostOnce = calls.atMostOnce();
     this.repeatSeconds = calls.repeatCall().toSeconds();
     this.pace = new Pace(Clock.systemUTC(), atMostOnce);

@@ -1,0 +1,34 @@
+package io.twinbox.consume;
+
+import java.util.concurrent.Semaphore;
+
+/** The part of the heap that each consumer of this process may use for messages. */
+public final class HeapShare {
+
+  private final long bytes;
+  private final Semaphore oversized = new Semaphore(1);
+
+  public HeapShare(long consumers) {
+    bytes = Runtime.getRuntime().maxMemory() / consumers;
+  }
+
+  /** Returns the bytes for the payloads of messages that have been received. */
+  long forPayloads() {
+    return Math.min(bytes / 10, 100_000_000);
+  }
+
+  /** Returns the bytes for messages that are being applied. */
+  long forHandlers() {
+    return bytes / 3;
+  }
+
+  /** Whether a message that needs this many bytes might crash the process. */
+  boolean isRisky(long needed) {
+    return needed > bytes / 2;
+  }
+
+  /** Of all consumers, one at a time may apply a message that needs more than its share. */
+  Semaphore oversized() {
+    return oversized;
+  }
+}
