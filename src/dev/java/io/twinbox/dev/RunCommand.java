@@ -1,6 +1,7 @@
 package io.twinbox.dev;
 
 import io.twinbox.command.cli.DevServer;
+import io.twinbox.command.cli.Input;
 import io.twinbox.command.cli.Selector;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
@@ -8,7 +9,6 @@ import io.twinbox.local.Backends;
 import io.twinbox.local.ProjectRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 @Command(
     name = "run",
@@ -58,14 +57,7 @@ final class RunCommand implements Callable<Integer>, ProjectRun.Guide {
     if (Selector.options(environment) != null) {
       folders = List.of(TopicSettings.folder(environment));
     }
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (String argument : others) {
-      if (!argument.matches("(?s)--[\\w-]+\\.[^=]+=.*")) {
-        throw new UnmatchedArgumentException(spec.commandLine(), List.of(argument));
-      }
-      String[] setting = argument.substring(2).split("=", 2);
-      settings.put(setting[0], setting[1]);
-    }
+    Map<String, String> settings = Input.settings(spec, others);
     return new ProjectRun(folders, settings, ProjectRun.PORT, this, spec.commandLine().getOut())
         .run(once);
   }

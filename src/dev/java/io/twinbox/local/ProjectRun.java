@@ -8,6 +8,8 @@ import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
 import io.twinbox.local.Edits.Edit;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.serve.Folder;
+import io.twinbox.serve.Twinboxes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -159,7 +161,7 @@ public final class ProjectRun implements AutoCloseable {
     }
     folders = dirs.stream().map(dir -> Folder.read(dir, arguments)).toList();
     boolean needsBigQuery =
-        Twinboxes.isWanted("produce", arguments)
+        LocalTwinboxes.isWanted("produce", arguments)
             && folders.stream().anyMatch(folder -> folder.has("query.sql"));
     if (needsBigQuery && LocalBigQuery.MISSING != null) {
       out.println(LocalBigQuery.MISSING + ", so no query runs.");
@@ -178,15 +180,14 @@ public final class ProjectRun implements AutoCloseable {
   }
 
   private void startTwinboxes() {
-    // The first Twinbox sets up the log.
-    LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
-    logging.cleanUp();
-    twinboxes = new Twinboxes(backends, arguments, out);
+    twinboxes = new Twinboxes(folders.stream().filter(Folder::isConsumer).count());
+    LocalTwinboxes local = new LocalTwinboxes(backends, arguments, out);
     Map<Folder, List<String>> routes = new LinkedHashMap<>();
     for (Folder folder : folders) {
-      routes.put(folder, twinboxes.start(folder));
+      routes.put(folder, local.load(folder, folders, twinboxes));
       out.printf("%s: %s%n", folder.dir(), String.join(", ", routes.get(folder)));
     }
+    twinboxes.start();
     if (twinboxes.port() != null) {
       arguments.put("server.port", twinboxes.port());
     }

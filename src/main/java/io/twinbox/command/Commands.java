@@ -55,7 +55,15 @@ public final class Commands {
   /** A topic may have had an operation of this name before the command existed. */
   private static final Set<String> NEWER_THAN_OPERATIONS =
       Set.of(
-          "call-settle", "completion", "grant", "help", "preview", "produce", "restore", "rewind");
+          "call-settle",
+          "completion",
+          "grant",
+          "help",
+          "preview",
+          "produce",
+          "restore",
+          "rewind",
+          "serve");
 
   private static final int FAILED = 1;
   static final int WRONG_USAGE = 2;
@@ -135,6 +143,7 @@ public final class Commands {
     line.addSubcommand(new CallSettleCommand(environment));
     line.addSubcommand(new InboxRestoreCommand(environment, Table::print));
     line.addSubcommand(new HistoryCommand(environment, run));
+    line.addSubcommand(new ServeCommand());
     line.addSubcommand(new Help());
     line.addSubcommand(new CompletionCommand());
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
@@ -183,7 +192,8 @@ public final class Commands {
       return help;
     }
     if (parsed.hasSubcommand()
-        && !(parsed.subcommand().commandSpec().userObject() instanceof CheckCommand)) {
+        && !(parsed.subcommand().commandSpec().userObject() instanceof CheckCommand)
+        && !(parsed.subcommand().commandSpec().userObject() instanceof ServeCommand)) {
       Path dir = TopicSettings.folder(environment);
       if (!Files.isDirectory(dir)) {
         // Not an error: the image names a folder, and all settings may be in the environment.
@@ -202,7 +212,7 @@ public final class Commands {
     }
     // Numbers are printed in one notation. A route keeps its locale, because its dates may use it.
     if (parsed.hasSubcommand()
-        && !parsed.subcommand().commandSpec().name().matches("rehearse|run|test")) {
+        && !parsed.subcommand().commandSpec().name().matches("rehearse|run|serve|test")) {
       Locale.setDefault(Locale.Category.FORMAT, Locale.US);
     }
     return new RunLast().execute(parsed);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -22,7 +23,18 @@ public final class Edition {
   /** The one setting that consumers of different services all have. */
   public static final String PROVIDER = "provider.url";
 
+  /**
+   * The source with the variables that serve gives to one folder. Spring reads a source's names as
+   * variables only if its name has this ending.
+   */
+  public static final String OWN_VARIABLES = "own-systemEnvironment";
+
   private Edition() {}
+
+  /** Whether {@link #ownVariable} overrides a setting, as it does in serve. */
+  public static boolean hasOwnVariables(Environment settings) {
+    return ((ConfigurableEnvironment) settings).getPropertySources().contains(OWN_VARIABLES);
+  }
 
   public static boolean isCurrent(Environment settings) {
     return "0.7".equals(settings.getProperty(SETTING));
@@ -53,7 +65,9 @@ public final class Edition {
   public static Optional<Finding> sharedProvider(Environment settings) {
     Optional<String> own =
         TopicSettings.inFile(settings, PROVIDER).map(settings::resolvePlaceholders);
-    if (own.equals(values(settings, PROVIDER).stream().findFirst())) {
+    if (own.equals(values(settings, PROVIDER).stream().findFirst())
+        || (hasOwnVariables(settings)
+            && settings.containsProperty(ownVariable(settings, PROVIDER)))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -83,10 +97,10 @@ public final class Edition {
     return new Finding(file.toString(), 1, problem, remedy).asNote();
   }
 
-  /** The last source that has the setting is application.properties, with the default. */
-  private static boolean isSet(Environment settings, String setting) {
+  /** Whether the setting has a value from another source than application.properties. */
+  public static boolean isSet(Environment settings, String setting) {
     List<String> values = values(settings, setting);
-    return values.size() > 1 && !values.get(0).isEmpty();
+    return values.size() > (SettingNames.hasDefault(setting) ? 1 : 0) && !values.get(0).isEmpty();
   }
 
   /** Returns each source's value, the effective one first. A variable that is not set stays. */

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,10 +18,12 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 /** The names of the settings that exist, in every spelling that Spring accepts. */
 public final class SettingNames {
 
+  private static final Set<String> DEFAULTS = load("application.properties").stringPropertyNames();
+
   /** Keyed by their letters alone, which are the same in every spelling. */
   private static final Map<String, String> KNOWN =
       Stream.concat(
-              load("application.properties").stringPropertyNames().stream(),
+              DEFAULTS.stream(),
               Stream.of("url", "username", "password").map("spring.datasource."::concat))
           .collect(Collectors.toMap(SettingNames::letters, name -> name));
 
@@ -33,7 +36,7 @@ public final class SettingNames {
 
   private SettingNames() {}
 
-  private static Properties load(String resource) {
+  public static Properties load(String resource) {
     try {
       return PropertiesLoaderUtils.loadProperties(new ClassPathResource(resource));
     } catch (IOException e) {
@@ -115,5 +118,9 @@ public final class SettingNames {
       }
     }
     return row[to.length()];
+  }
+
+  static boolean hasDefault(String name) {
+    return DEFAULTS.contains(name);
   }
 }

@@ -59,7 +59,7 @@ public final class TopicSettings {
     return environment;
   }
 
-  private static boolean isFile(PropertySource<?> source) {
+  public static boolean isFile(PropertySource<?> source) {
     return source.getName().startsWith("Config ");
   }
 

@@ -51,6 +51,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private volatile long readAt;
   private volatile String confirmed;
   private int working;
+  private boolean isStopping;
 
   /** A hold may end together with the start of a pause, so it lasts until that has been read. */
   private volatile boolean wasHeld;
@@ -131,7 +132,12 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   }
 
   public synchronized boolean allowsWork() {
-    return pause == null && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
+    return pause == null && !isStopping && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
+  }
+
+  /** Lets work finish that has begun, when the process is about to end. */
+  public synchronized void refuseFurtherWork() {
+    isStopping = true;
   }
 
   /** Its row in twinbox_process. */

@@ -1,5 +1,6 @@
 package io.twinbox.errors;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -32,5 +33,11 @@ public class StartupException extends RuntimeException {
 
   public List<Finding> findings() {
     return findings;
+  }
+
+  public static void throwIfAny(Collection<Finding> findings) {
+    if (!findings.isEmpty()) {
+      throw new StartupException(findings.stream().distinct().toList());
+    }
   }
 }

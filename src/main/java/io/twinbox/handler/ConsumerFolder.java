@@ -1,5 +1,7 @@
 package io.twinbox.handler;
 
+import static io.twinbox.errors.StartupException.throwIfAny;
+
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
@@ -155,7 +157,7 @@ public final class ConsumerFolder {
     throwIfAny(
         settings().stream()
             .filter(setting -> environment.getProperty(setting.name(), "").isBlank())
-            .map(Setting::missing)
+            .map(setting -> setting.missing(environment))
             .toList());
     if (Edition.isCurrent(environment)) {
       throwIfAny(sharedProvider(environment).stream().toList());
@@ -210,12 +212,6 @@ public final class ConsumerFolder {
 
   private boolean has(RouteFile kind, RouteDefinition route) {
     return parts.containsKey(kind) && parts.get(kind).routes().contains(route);
-  }
-
-  private static void throwIfAny(List<Finding> findings) {
-    if (!findings.isEmpty()) {
-      throw new StartupException(findings.stream().distinct().toList());
-    }
   }
 
   /** Adds the guarded routes to Camel, in place of those that were loaded before. */

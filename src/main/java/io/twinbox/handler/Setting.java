@@ -7,6 +7,7 @@ import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.springframework.core.env.Environment;
 
 /** A place where a consumer's routes use a setting that has no default. */
 public record Setting(String name, Path file, int line) {
@@ -37,14 +38,17 @@ public record Setting(String name, Path file, int line) {
         .toList();
   }
 
-  Finding missing() {
+  Finding missing(Environment settings) {
     return new Finding(
         file.toString(),
         line,
         "The setting %s is missing".formatted(name),
-        name.equals(Edition.PROVIDER)
+        name.equals(Edition.PROVIDER) && !Edition.hasOwnVariables(settings)
             ? "Set it in topic.properties. If it is set there, a variable for it is empty."
             : "Set the environment variable %s, or mount a file (docs/call-an-external-service.md)."
-                .formatted(SettingNames.variable(name)));
+                .formatted(
+                    Edition.hasOwnVariables(settings)
+                        ? Edition.ownVariable(settings, name)
+                        : SettingNames.variable(name)));
   }
 }

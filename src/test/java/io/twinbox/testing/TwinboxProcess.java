@@ -71,6 +71,13 @@ public final class TwinboxProcess implements AutoCloseable {
     return classes(name, QUICK_START);
   }
 
+  /** The same, with a command and its arguments. */
+  public static Launch command(String... arguments) {
+    Launch launch = classes(arguments[0]);
+    launch.program.addAll(List.of(arguments));
+    return launch;
+  }
+
   /** The same for benchmarks: with the JVM's defaults, except for the heap. */
   public static Launch atFullSpeed(String name) {
     return classes(name, "-Xmx512m");

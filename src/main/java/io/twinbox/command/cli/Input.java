@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
@@ -111,5 +112,18 @@ public final class Input {
     }
     command.getErr().printf("%s. %s%n", problem, remedy);
     return CommandLine.ExitCode.USAGE;
+  }
+
+  /** Reads options such as {@code --a.b=c}, and refuses any other argument. */
+  public static Map<String, String> settings(CommandSpec spec, List<String> arguments) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String argument : arguments) {
+      if (!argument.matches("(?s)--[\\w-]+\\.[^=]+=.*")) {
+        throw new UnmatchedArgumentException(spec.commandLine(), List.of(argument));
+      }
+      String[] setting = argument.substring(2).split("=", 2);
+      settings.put(setting[0], setting[1]);
+    }
+    return settings;
   }
 }

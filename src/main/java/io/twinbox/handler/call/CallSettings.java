@@ -2,11 +2,16 @@ package io.twinbox.handler.call;
 
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.TopicFile;
 import io.twinbox.handler.ConsumerFolder;
+import io.twinbox.handler.TopicCamel;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,14 +19,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
+import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /** Finds the settings that a call reads. Any of them may select the service or the account. */
-final class CallSettings {
+public final class CallSettings {
+
+  /**
+   * @param isOfProcess whether it is read with env or sys, and so not through Spring's settings
+   */
+  public record Use(String name, boolean isOfProcess) {}
+
   /** Matches a setting's name, and the start of an expression that completes the name. */
   private static final Pattern USE =
       Pattern.compile(
@@ -46,26 +60,67 @@ final class CallSettings {
   /** Returns the values by the names of their environment variables, wherever they are set. */
   static SortedMap<String, String> of(ConsumerFolder folder, ConfigurableEnvironment environment) {
     CallSettings settings = new CallSettings(folder.camel(), environment);
-    folder.callRoutes().forEach(file -> settings.addFrom(RouteVersion.stepsOf(file)));
-    folder.otherCallTexts().forEach(settings::addFrom);
+    texts(folder).forEach(settings::addFrom);
     return settings.values;
   }
 
-  private void addFrom(String text) {
-    for (MatchResult use : USE.matcher(text).results().toList()) {
-      (use.group(2) == null ? List.of(use.group(1)) : namesBeginningWith(use.group(1)))
-          .forEach(this::add);
+  private static Stream<String> texts(ConsumerFolder folder) {
+    return Stream.concat(
+        folder.callRoutes().stream().map(RouteVersion::stepsOf), folder.otherCallTexts().stream());
+  }
+
+  /** Returns what the call of a folder reads, including its SSL bundles, and starts nothing. */
+  public static List<Use> usesOfCall(ConfigurableEnvironment environment) {
+    Path dir = TopicSettings.folder(environment);
+    DataSource none = new PGSimpleDataSource();
+    ConsumerFolder folder = new ConsumerFolder(TopicCamel.create(environment, none), dir);
+    try {
+      folder.standInForSecrets();
+      folder.guard(none, null);
+    } catch (StartupException e) {
+      // The folder reports its mistakes when it starts, unless it is left out.
     }
+    String text =
+        folder.callRoutes().isEmpty()
+            ? TopicFile.beginning(dir.resolve("call.camel.yaml"))
+            : texts(folder).collect(Collectors.joining("\n"));
+    folder.camel().stop();
+    List<Use> uses = new ArrayList<>(usesIn(text, environment));
+    // If a setting names the bundle, it could be any of them.
+    Stream.concat(
+            SSL_BUNDLE.matcher(text).results().map(use -> use.group(1) + "."),
+            text.contains("sslBundle={{") ? Stream.of("") : Stream.empty())
+        .flatMap(
+            bundle ->
+                Stream.of("pem", "jks")
+                    .map(kind -> "spring.ssl.bundle.%s.%s".formatted(kind, bundle)))
+        .flatMap(prefix -> namesBeginningWith(prefix, environment).stream())
+        .forEach(name -> uses.add(new Use(name, false)));
+    return uses;
+  }
+
+  public static List<Use> usesIn(String text, ConfigurableEnvironment environment) {
+    List<Use> uses = new ArrayList<>();
+    for (MatchResult use : USE.matcher(text).results().toList()) {
+      boolean isOfProcess = text.substring(use.start(), use.start(1)).matches(".*(env|sys).*");
+      (use.group(2) == null ? List.of(use.group(1)) : namesBeginningWith(use.group(1), environment))
+          .stream()
+              .filter(name -> !IGNORED.matcher(name).matches())
+              .forEach(name -> uses.add(new Use(name, isOfProcess)));
+    }
+    return uses;
+  }
+
+  private void addFrom(String text) {
+    usesIn(text, environment).forEach(use -> add(use.name));
     SSL_BUNDLE.matcher(text).results().forEach(use -> addClientCertificate(use.group(1)));
   }
 
   private void add(String name) {
-    if (!IGNORED.matcher(name).matches()) {
-      camel
-          .getPropertiesComponent()
-          .resolveProperty(name)
-          .ifPresent(value -> values.put(SettingNames.variable(name), requireDecoded(name, value)));
-    }
+    camel
+        .getPropertiesComponent()
+        .resolveProperty(name)
+        .ifPresent(value -> values.put(SettingNames.variable(name), requireDecoded(name, value)));
   }
 
   /** Java replaces the bytes that it cannot decode, so the service would get another value. */
@@ -78,7 +133,8 @@ final class CallSettings {
     return value;
   }
 
-  private List<String> namesBeginningWith(String prefix) {
+  private static List<String> namesBeginningWith(
+      String prefix, ConfigurableEnvironment environment) {
     return environment.getPropertySources().stream()
         .flatMap(
             source ->

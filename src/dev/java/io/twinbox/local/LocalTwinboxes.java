@@ -1,21 +1,21 @@
 package io.twinbox.local;
 
-import io.twinbox.TwinboxApplication;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import io.twinbox.serve.Folder;
+import io.twinbox.serve.RouteSets;
+import io.twinbox.serve.Twinboxes;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.springframework.boot.SpringApplication;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.boot.env.DefaultPropertiesPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
 
-/** A Twinbox for each folder, all in this process. The first one serves the console for all. */
-final class Twinboxes implements AutoCloseable {
+/** Loads the folders of a local run, with the stand-ins and with settings that suit a developer. */
+final class LocalTwinboxes {
 
   /** They win over a folder's settings, and the command line wins over them. */
   private static final Map<String, String> LOCAL_SETTINGS =
@@ -29,33 +29,29 @@ final class Twinboxes implements AutoCloseable {
           Map.entry("twinbox.operate.show-payloads", "true"),
           Map.entry("management.endpoint.health.show-details", "always"),
           Map.entry("server.address", "127.0.0.1"),
-          Map.entry("camel.main.run-controller", "false"),
-          Map.entry("spring.main.log-startup-info", "false"),
           // Only the handler's `log` steps, which have loggers of any name.
           Map.entry("logging.level.com", "ERROR"),
           Map.entry("logging.level.io", "ERROR"),
           Map.entry("logging.level.org", "ERROR"),
           Map.entry("logging.level.io.twinbox", "WARN"),
           Map.entry("logging.level.io.twinbox.reload", "INFO"),
-          Map.entry("logging.pattern.console", FolderInLog.PATTERN));
+          Map.entry("logging.pattern.console", "%p %folder%m%n"));
 
   private static final String MAX_ATTEMPTS = "twinbox.consume.max-attempts";
 
-  private final List<ConfigurableApplicationContext> running = new ArrayList<>();
-  private final Set<String> dispatched = new HashSet<>();
   private final PrintWriter out;
   private final Backends backends;
   private final Map<String, String> arguments;
 
-  Twinboxes(Backends backends, Map<String, String> arguments, PrintWriter out) {
+  LocalTwinboxes(Backends backends, Map<String, String> arguments, PrintWriter out) {
     this.out = out;
     this.backends = backends;
     this.arguments = arguments;
   }
 
   /** Returns the route sets that it runs. */
-  List<String> start(Folder folder) {
-    List<String> routes = routes(folder);
+  List<String> load(Folder folder, List<Folder> project, Twinboxes twinboxes) {
+    List<String> routes = routes(folder, project);
     if (routes.isEmpty()) {
       return routes;
     }
@@ -71,22 +67,13 @@ final class Twinboxes implements AutoCloseable {
     settings.putAll(arguments);
     settings.putAll(backends.settings());
     settings.put("twinbox.routes", String.join(",", routes));
-    settings.put("twinbox.topic-dir", folder.dir().toString());
-    if (!running.isEmpty()) {
-      settings.put("spring.main.web-application-type", "none");
-      settings.put("spring.jmx.unique-names", "true");
-    }
-    SpringApplication application = new SpringApplication(TwinboxApplication.class);
-    application.setRegisterShutdownHook(false);
-    application.setDefaultProperties(Map.of("provider.key", "local", "provider.password", "local"));
-    String[] options =
-        settings.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
-    try {
-      running.add(FolderInLog.start(folder, () -> application.run(options)));
-    } catch (RuntimeException e) {
-      // Spring Boot has said why.
-      throw new IllegalArgumentException(folder.dir() + " did not start.", e);
-    }
+    ConfigurableEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .addLast(
+            new DefaultPropertiesPropertySource(
+                Map.of("provider.key", "local", "provider.password", "local")));
+    twinboxes.load(folder, environment, settings);
     return routes;
   }
 
@@ -106,39 +93,19 @@ final class Twinboxes implements AutoCloseable {
     }
   }
 
-  private List<String> routes(Folder folder) {
-    List<String> routes = new ArrayList<>();
-    if (folder.has("query.sql")
-        && backends.bigQuery != null
-        && !backends.bigQuery.tables().isEmpty()
-        && LocalQuery.canRun(folder.dir(), arguments, backends.bigQuery, out)) {
-      routes.add("produce");
+  private List<String> routes(Folder folder, List<Folder> project) {
+    List<String> routes = RouteSets.of(folder, project);
+    routes.removeIf(set -> set.equals(RouteSets.RECONCILE) || !isWanted(set, arguments));
+    if (routes.contains("produce")
+        && (backends.bigQuery == null
+            || backends.bigQuery.tables().isEmpty()
+            || !LocalQuery.canRun(folder.dir(), arguments, backends.bigQuery, out))) {
+      routes.remove("produce");
     }
-    if (!folder.topic().isEmpty() && dispatched.add(folder.topic())) {
-      routes.add("dispatch");
-    }
-    if (folder.isConsumer()) {
-      routes.add("consume");
-    }
-    routes.add("maintain");
-    routes.removeIf(set -> !isWanted(set, arguments));
     return routes;
   }
 
   static boolean isWanted(String routeSet, Map<String, String> arguments) {
     return arguments.getOrDefault("twinbox.routes", routeSet).contains(routeSet);
-  }
-
-  /** The console's port, or null if nothing runs. */
-  String port() {
-    return running.isEmpty()
-        ? null
-        : running.get(0).getEnvironment().getProperty("local.server.port");
-  }
-
-  @Override
-  public void close() {
-    running.parallelStream().forEach(ConfigurableApplicationContext::close);
-    running.clear();
   }
 }

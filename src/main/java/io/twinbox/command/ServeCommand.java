@@ -1,0 +1,124 @@
+package io.twinbox.command;
+
+import io.twinbox.command.check.BindingCheck;
+import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.command.cli.Input;
+import io.twinbox.config.SettingsCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import io.twinbox.files.MisnamedFiles;
+import io.twinbox.produce.TopicQuery;
+import io.twinbox.serve.ProjectService;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.springframework.core.env.ConfigurableEnvironment;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+
+@Command(
+    name = "serve",
+    description = {
+      "Runs all topics and consumers of a project in one process, with your PostgreSQL and Pub/Sub.",
+      "It migrates the database, runs each query on its schedule, and reconciles every night (docs/serve.md)."
+    },
+    footer =
+        "A variable that begins with a consumer's name is for that consumer only. For example, the consumer orders-mail gets provider.key from ORDERS_MAIL_PROVIDER_KEY.")
+final class ServeCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "PROJECT",
+      defaultValue = ".",
+      description = "The project's folder (default: this folder)")
+  private Path project;
+
+  @Option(
+      names = "--without",
+      split = ",",
+      paramLabel = "PART",
+      description =
+          "Leave out produce, dispatch, consume, maintain or reconcile, a folder such as topics/orders/mail, or a part of a folder, such as topics/orders:produce")
+  private List<String> without = new ArrayList<>();
+
+  @Option(
+      names = "--connections",
+      paramLabel = "NUMBER",
+      defaultValue = "45",
+      description =
+          "The most database connections that this process opens (default: ${DEFAULT-VALUE})")
+  private int connections;
+
+  @Unmatched private List<String> others = new ArrayList<>();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Map<String, String> options = Input.settings(spec, others);
+    requireProject();
+    // Otherwise a pool tests its connection before each poll, which doubles the idle transactions.
+    System.getProperties().putIfAbsent("com.zaxxer.hikari.aliveBypassWindowMs", "6000");
+    try (ProjectService service = new ProjectService(project, without, System.getenv(), options)) {
+      StartupException.throwIfAny(mistakes(service.settings()));
+      service.load(connections);
+      // Until here there is no work to finish, so a signal ends the process at once.
+      Runtime.getRuntime().addShutdownHook(new Thread(service::close));
+      service.start(NightlyReconcile::runIfDue);
+      Thread.currentThread().join();
+    } catch (StartupException | IllegalArgumentException e) {
+      spec.commandLine().getErr().println(e.getMessage());
+    }
+    return 1;
+  }
+
+  private void requireProject() {
+    if (Folders.whyEmpty(List.of(project)) != null) {
+      throw new IllegalArgumentException(
+          "There is no topic in %s. Pass the project's folder, which contains the folder topics."
+              .formatted(project));
+    }
+    // Without the other folders, it could publish with the wrong settings, or use another's secret.
+    Path whole = Folders.project(project).orElse(project);
+    if (Folders.absolute(project).startsWith(whole.resolve("topics"))) {
+      throw new IllegalArgumentException(
+          "%s is only a part of a project. Pass %s, and leave out folders with --without."
+              .formatted(project, whole));
+    }
+  }
+
+  /** Finds what needs no database, and what a folder would not notice until it has work. */
+  private List<Finding> mistakes(List<ConfigurableEnvironment> folders) {
+    List<Path> dirs = Folders.in(List.of(project));
+    List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));
+    findings.addAll(ProjectCheck.sharedNames(dirs));
+    for (ConfigurableEnvironment settings : folders) {
+      Path dir = TopicSettings.folder(settings);
+      List<Finding> own = new ArrayList<>(SettingsCheck.check(settings));
+      own.addAll(BindingCheck.check(settings));
+      own.addAll(MisnamedFiles.in(dir));
+      if (Folders.hasQuery(dir)) {
+        own.addAll(TopicQuery.check(dir.resolve("query.sql"), settings));
+      }
+      if (Folders.hasCall(dir) && !Folders.hasHandler(dir)) {
+        own.add(
+            new Finding(
+                "There is a call.camel.yaml, but no handle.camel.yaml", "Add the handler."));
+      }
+      own.forEach(
+          found ->
+              findings.add(
+                  found.file().isEmpty()
+                      ? new Finding(dir + ": " + found.problem(), found.remedy())
+                      : found));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,67 @@
+package io.twinbox.serve;
+
+import com.google.common.collect.Maps;
+import io.twinbox.errors.StartupException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * Divides a limit of database connections among folders. Each folder keeps its own pool, so a busy
+ * or blocked consumer cannot take the connections of another.
+ */
+final class Connections {
+
+  static final String POOL_SIZE = "spring.datasource.hikari.maximum-pool-size";
+
+  /** The nightly runs follow one another, and open these outside the pools. */
+  private static final int FOR_RECONCILE = 2;
+
+  private static final Set<String> WORKING = Set.of("produce", "dispatch", "consume");
+
+  private Connections() {}
+
+  /**
+   * Returns the size of each pool. Consumers are the first to get more than their minimum.
+   *
+   * @param wanted the size that a folder's pool would have in a pod
+   */
+  static Map<Folder, Integer> divide(
+      int limit, Map<Folder, List<String>> routes, ToIntFunction<Folder> wanted) {
+    Map<Folder, Integer> sizes =
+        new LinkedHashMap<>(Maps.transformValues(routes, Connections::minimum));
+    boolean reconciles =
+        routes.values().stream().anyMatch(sets -> sets.contains(RouteSets.RECONCILE));
+    int needed = sizes.values().stream().reduce(reconciles ? FOR_RECONCILE : 0, Integer::sum);
+    if (needed > limit) {
+      throw new StartupException(
+          "This project needs at least %d database connections, but --connections is %d"
+              .formatted(needed, limit),
+          "Raise it if the database's max_connections has room for every instance, or leave out folders with --without.");
+    }
+    Comparator<Folder> byNeed =
+        Comparator.<Folder, Boolean>comparing(folder -> !routes.get(folder).contains("consume"))
+            .thenComparing(folder -> forMessages(sizes.get(folder), routes.get(folder)));
+    Map<Folder, Integer> most = Maps.toMap(routes.keySet(), wanted::applyAsInt);
+    for (int given = needed; given < limit; given++) {
+      sizes.keySet().stream()
+          .filter(folder -> sizes.get(folder) < most.get(folder))
+          .min(byNeed)
+          .ifPresent(folder -> sizes.merge(folder, 1, Integer::sum));
+    }
+    return sizes;
+  }
+
+  /** Two for each working route set, and one for heartbeats and the console. Flyway needs two. */
+  private static int minimum(List<String> routes) {
+    return Math.max(2, 1 + 2 * (int) routes.stream().filter(WORKING::contains).count());
+  }
+
+  /** Returns how many connections of a consumer's pool may apply messages at the same time. */
+  static int forMessages(int size, List<String> routes) {
+    return 2 + size - minimum(routes);
+  }
+}

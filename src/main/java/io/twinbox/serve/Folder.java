@@ -1,0 +1,58 @@
+package io.twinbox.serve;
+
+import io.twinbox.config.SettingNames;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.core.env.Environment;
+import org.springframework.util.PlaceholderResolutionException;
+
+/** The folder of a topic or a consumer, with its names. Those that it does not set are empty. */
+public record Folder(Path dir, String topic, String subscription, String consumer) {
+
+  /**
+   * @param arguments win over the folder's settings
+   */
+  public static Folder read(Path dir, Map<String, String> arguments) {
+    try {
+      return of(TopicSettings.read(dir, new HashMap<>(arguments)));
+    } catch (PlaceholderResolutionException e) {
+      throw new StartupException(dir + ": " + e.getMessage(), "Set that variable.");
+    }
+  }
+
+  private static Folder of(Environment settings) {
+    return new Folder(
+        TopicSettings.folder(settings),
+        settings.getRequiredProperty("topic.name"),
+        settings.getRequiredProperty("subscription.name"),
+        settings.getRequiredProperty("twinbox.consumer"));
+  }
+
+  public boolean has(String file) {
+    return Files.exists(dir.resolve(file));
+  }
+
+  public boolean isConsumer() {
+    return has("handle.camel.yaml");
+  }
+
+  /** A consumer of another publisher's events need not name its topic. */
+  public String pubSubTopic() {
+    return topic.isEmpty() ? subscription : topic;
+  }
+
+  /** Returns the consumer's name, or else the folder's. */
+  String name() {
+    return consumer.isEmpty() ? Folders.name(dir) : consumer;
+  }
+
+  /** Returns how the names of this folder's own variables begin. */
+  String prefix() {
+    return SettingNames.variable(name() + ".");
+  }
+}

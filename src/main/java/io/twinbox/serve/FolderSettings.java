@@ -1,0 +1,211 @@
+package io.twinbox.serve;
+
+import io.twinbox.config.Edition;
+import io.twinbox.config.PropertiesFileCheck;
+import io.twinbox.config.Secrets;
+import io.twinbox.config.SettingNames;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Gives each folder the settings that its pod would have. A variable with a folder's prefix, such
+ * as MAIL_PROVIDER_KEY, sets PROVIDER_KEY for that folder only.
+ */
+final class FolderSettings {
+
+  /** One value for all folders would lose events, or apply them twice. */
+  private static final List<String> NEVER_SHARED =
+      List.of(
+          "twinbox.routes",
+          "topic.name",
+          "twinbox.consumer",
+          "subscription.name",
+          "twinbox.source",
+          "twinbox.dispatch.topic",
+          "twinbox.consume.key",
+          "twinbox.consume.key-attribute",
+          "twinbox.consume.repeat-call");
+
+  /** These decide which events exist, so a command must read the same values as the service. */
+  private static final List<String> ABOUT_EVENTS =
+      List.of(
+          "topic.name",
+          "subscription.name",
+          "twinbox.consumer",
+          "twinbox.source",
+          "twinbox.consume.key",
+          "twinbox.consume.key-attribute",
+          "twinbox.produce.from",
+          "twinbox.produce.max-events");
+
+  /** There is one console, so it cannot follow different rules. */
+  private static final List<String> ALWAYS_SHARED =
+      List.of(
+          "twinbox.operate.viewers", "twinbox.operate.operators", "twinbox.operate.login-required");
+
+  private final List<Folder> folders;
+  private final Map<String, String> variables;
+  private final Map<String, String> options;
+
+  /**
+   * @param folders include those that are left out, whose variables must not go to another folder
+   * @param options settings from the command line, for all folders
+   */
+  FolderSettings(List<Folder> folders, Map<String, String> variables, Map<String, String> options) {
+    this.folders = folders;
+    this.variables = variables;
+    this.options = options;
+  }
+
+  /** Returns the folders with the longest prefix that fits, so ORDERS_MAIL_ wins over ORDERS_. */
+  List<Folder> owners(String variable) {
+    String prefix =
+        folders.stream()
+            .map(Folder::prefix)
+            .filter(variable::startsWith)
+            .max(Comparator.comparing(String::length))
+            .orElse("");
+    return folders.stream().filter(folder -> folder.prefix().equals(prefix)).toList();
+  }
+
+  private ConfigurableEnvironment shared() {
+    ConfigurableEnvironment environment = new StandardEnvironment();
+    String system = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    environment
+        .getPropertySources()
+        .replace(system, new SystemEnvironmentPropertySource(system, new HashMap<>(variables)));
+    environment
+        .getPropertySources()
+        .addFirst(new MapPropertySource("options", new HashMap<>(options)));
+    return environment;
+  }
+
+  /** Returns a folder's variables and options. Spring Boot adds the files when it starts. */
+  ConfigurableEnvironment withoutFiles(Folder folder) {
+    Map<String, Object> own = new HashMap<>();
+    variables.forEach(
+        (name, value) -> {
+          if (owners(name).contains(folder)) {
+            own.put(name.substring(folder.prefix().length()), value);
+          }
+        });
+    ConfigurableEnvironment environment = shared();
+    environment
+        .getPropertySources()
+        .addFirst(new SystemEnvironmentPropertySource(Edition.OWN_VARIABLES, own));
+    return environment;
+  }
+
+  ConfigurableEnvironment of(Folder folder) {
+    return withFiles(withoutFiles(folder), folder.dir());
+  }
+
+  private static ConfigurableEnvironment withFiles(Environment variables, Path dir) {
+    return (ConfigurableEnvironment)
+        TopicSettings.readAgain(variables, Map.of("twinbox.topic-dir", dir.toString()), Set.of());
+  }
+
+  /** Finds variables and options that would suit a pod, but not a process with several folders. */
+  List<Finding> checkShared() {
+    List<Finding> findings = new ArrayList<>();
+    Environment shared = withFiles(shared(), folders.get(0).dir().resolve("no folder"));
+    for (String name : NEVER_SHARED) {
+      if (Edition.isSet(shared, name)) {
+        findings.add(
+            new Finding(
+                "%s is set, and would apply to every folder".formatted(SettingNames.variable(name)),
+                name.equals("twinbox.routes")
+                    ? "Unset it. To leave out route sets, use --without."
+                    : "Unset it, and set %s in the folder's topic.properties.".formatted(name)));
+      }
+    }
+    // The image always sets this variable, to a folder that only a pod has.
+    String selected = shared().getProperty("twinbox.topic-dir");
+    if (selected != null && Files.exists(Path.of(selected, PropertiesFileCheck.FILE))) {
+      findings.add(
+          new Finding(
+              "TWINBOX_TOPIC_DIR selects one folder, but serve runs all of them",
+              "Unset it. To leave out folders, use --without."));
+    }
+    if ("only".equals(shared.getProperty("twinbox.migrations"))) {
+      findings.add(
+          new Finding(
+              "TWINBOX_MIGRATIONS=only would keep every folder from working",
+              "Unset it. serve migrates the database when it starts."));
+    }
+    return findings;
+  }
+
+  /** Finds variables whose prefix is ambiguous or not allowed, and folders that disagree. */
+  List<Finding> checkOwn(Collection<Folder> running) {
+    List<Finding> findings = new ArrayList<>();
+    for (String variable : variables.keySet()) {
+      List<Folder> owners = owners(variable);
+      if (owners.size() > 1) {
+        findings.add(
+            new Finding(
+                "%s could be meant for %s or for %s, which have the same prefix"
+                    .formatted(variable, owners.get(0).dir(), owners.get(1).dir()),
+                "Give the variable a name without that prefix, and refer to it in one folder's topic.properties, as in provider.key=${STRIPE_KEY}."));
+      }
+    }
+    Folder first = running.iterator().next();
+    Environment console = of(first);
+    for (Folder folder : running) {
+      Environment settings = of(folder);
+      Environment ofCommands = withFiles(shared(), folder.dir());
+      for (String name : readByCommands(folder)) {
+        String reference = "${" + name + "}";
+        if (!settings
+            .resolvePlaceholders(reference)
+            .equals(ofCommands.resolvePlaceholders(reference))) {
+          findings.add(
+              new Finding(
+                  "A variable with a prefix changes %s of %s, but commands such as produce and backfill would not see that"
+                      .formatted(name, folder.dir()),
+                  "Write %s=${%s} in the folder's topic.properties."
+                      .formatted(name, folder.prefix() + SettingNames.variable(name))));
+        }
+      }
+      for (String name : ALWAYS_SHARED) {
+        if (!Objects.equals(settings.getProperty(name), console.getProperty(name))) {
+          findings.add(
+              new Finding(
+                  "%s and %s have different values of %s, but they share one console"
+                      .formatted(first.dir(), folder.dir(), name),
+                  "Set %s for the whole service.".formatted(SettingNames.variable(name))));
+        }
+      }
+    }
+    return findings;
+  }
+
+  private static Set<String> readByCommands(Folder folder) {
+    Set<String> names = new LinkedHashSet<>(ABOUT_EVENTS);
+    if (Folders.hasQuery(folder.dir())) {
+      Secrets.USE
+          .matcher(TopicFile.read(folder.dir().resolve("query.sql")))
+          .results()
+          .forEach(use -> names.add(use.group(2)));
+    }
+    return names;
+  }
+}

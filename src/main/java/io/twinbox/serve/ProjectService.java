@@ -1,0 +1,195 @@
+package io.twinbox.serve;
+
+import io.twinbox.config.Edition;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Causes;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import java.net.URL;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** Runs a project in production, and does the jobs that Kubernetes and Prometheus do for pods. */
+public final class ProjectService implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.serve");
+  private static final String CONCURRENCY = "twinbox.consume.concurrency";
+  private static final String SCHEDULED = "twinbox.reconcile.scheduled";
+  private static final String URL = "spring.datasource.url";
+  private static final int SECONDS_BETWEEN_JOBS = 30;
+
+  private final Path project;
+  private final List<Folder> folders;
+  private final FolderSettings settings;
+  private final Map<Folder, List<String>> routes;
+  private final Twinboxes twinboxes;
+  private final Attention attention = new Attention(Clock.systemUTC());
+  private final ScheduledExecutorService jobs =
+      Executors.newScheduledThreadPool(2, new CustomizableThreadFactory("serve-"));
+
+  /**
+   * Checks the settings that concern more than one folder, and starts nothing.
+   *
+   * @param options settings for all folders
+   */
+  public ProjectService(
+      Path project,
+      List<String> without,
+      Map<String, String> variables,
+      Map<String, String> options) {
+    this.project = project;
+    folders = Folders.in(List.of(project)).stream().map(dir -> Folder.read(dir, options)).toList();
+    settings = new FolderSettings(folders, variables, options);
+    StartupException.throwIfAny(settings.checkShared());
+    routes = RouteSets.without(without, project, folders);
+    StartupException.throwIfAny(settings.checkOwn(routes.keySet()));
+    StartupException.throwIfAny(SharedSecrets.find(folders, settings));
+    twinboxes =
+        new Twinboxes(routes.values().stream().filter(sets -> sets.contains("consume")).count());
+  }
+
+  /** Returns the settings of each folder that is not left out. */
+  public List<ConfigurableEnvironment> settings() {
+    return routes.keySet().stream().map(settings::of).toList();
+  }
+
+  /** Migrates the database and loads every folder. No work begins yet. */
+  public void load(int connections) {
+    Map<Folder, Integer> pools =
+        Connections.divide(
+            connections,
+            routes,
+            folder ->
+                settings.of(folder).getRequiredProperty(Connections.POOL_SIZE, Integer.class));
+    Map<String, HealthIndicator> health =
+        Map.of("folders", twinboxes::readiness, "overview", attention);
+    Set<List<String>> migrated = new HashSet<>();
+    pools.forEach(
+        (folder, pool) -> {
+          Environment own = settings.of(folder);
+          Map<String, String> overrides = overrides(folder, own, pool);
+          // The user can decide the schema, so it is part of what identifies the tables.
+          if (!migrated.add(
+              Stream.of(URL, "spring.datasource.username")
+                  .map(name -> own.resolvePlaceholders("${" + name + ":}"))
+                  .toList())) {
+            overrides.put("spring.flyway.enabled", "false");
+          }
+          twinboxes.load(folder, settings.withoutFiles(folder), overrides, health);
+          log.info(
+              "Loaded {}: {}, with up to {} connections",
+              folder.dir(),
+              String.join(", ", routes.get(folder)),
+              pool);
+        });
+  }
+
+  private Map<String, String> overrides(Folder folder, Environment own, int pool) {
+    List<String> sets = new ArrayList<>(routes.get(folder));
+    Map<String, String> overrides = new HashMap<>(Twinboxes.readSettings("defaults"));
+    overrides.put(SCHEDULED, String.valueOf(sets.remove(RouteSets.RECONCILE)));
+    overrides.keySet().removeIf(name -> Edition.isSet(own, name));
+    overrides.put("twinbox.routes", String.join(",", sets));
+    overrides.put("twinbox.produce.interval", "schedule");
+    overrides.put("management.metrics.tags.folder", project.relativize(folder.dir()).toString());
+    overrides.put("camel.main.name", folder.name());
+    overrides.put(Connections.POOL_SIZE, String.valueOf(pool));
+    overrides.put(
+        CONCURRENCY,
+        String.valueOf(
+            Math.min(
+                own.getRequiredProperty(CONCURRENCY, Integer.class),
+                Connections.forMessages(pool, sets))));
+    return overrides;
+  }
+
+  /**
+   * Lets the folders work.
+   *
+   * @param reconcileIfDue gets a consumer's settings and its pool
+   */
+  public void start(BiConsumer<Environment, DataSource> reconcileIfDue) {
+    twinboxes.start();
+    repeat("Reading the overview", this::sample);
+    repeat(
+        "The nightly reconcile",
+        () ->
+            twinboxes
+                .running()
+                .forEach(
+                    (folder, context) -> {
+                      Environment own = context.getEnvironment();
+                      if (routes.get(folder).contains(RouteSets.RECONCILE)
+                          && own.getRequiredProperty(SCHEDULED, Boolean.class)) {
+                        reconcileIfDue.accept(
+                            withOutbox(folder, own), context.getBean(DataSource.class));
+                      }
+                    }));
+    log.info(
+        "Started {} folders. The console is at /actuator/hawtio on port {}",
+        routes.size(),
+        twinboxes.port());
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  private void repeat(String name, Runnable job) {
+    jobs.scheduleWithFixedDelay(
+        () -> {
+          try {
+            job.run();
+          } catch (RuntimeException e) {
+            log.warn("{} failed: {}", name, Causes.describe(e));
+          }
+        },
+        0,
+        SECONDS_BETWEEN_JOBS,
+        TimeUnit.SECONDS);
+  }
+
+  synchronized void sample() {
+    List<Attention.Problem> problems = new ArrayList<>();
+    twinboxes
+        .running()
+        .forEach((folder, context) -> problems.addAll(Attention.problemsOf(folder, context)));
+    attention.update(problems);
+  }
+
+  /** If the consumer has its own database, reconcile also needs that of the topic. */
+  private Environment withOutbox(Folder folder, Environment own) {
+    Environment topic = settings.of(RouteSets.publisher(folder, folders));
+    Map<String, Object> databases = new HashMap<>();
+    if (!own.getRequiredProperty(URL).equals(topic.getProperty(URL))) {
+      for (String part : List.of("url", "username", "password")) {
+        databases.put(
+            "twinbox.reconcile.inbox." + part, own.getProperty("spring.datasource." + part, ""));
+        databases.put(
+            "spring.datasource." + part, topic.getProperty("spring.datasource." + part, ""));
+      }
+    }
+    return TopicSettings.with(own, databases);
+  }
+
+  @Override
+  public void close() {
+    jobs.shutdown();
+    twinboxes.close();
+  }
+}

@@ -1,0 +1,86 @@
+package io.twinbox.serve;
+
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Decides what each folder of a project runs. */
+public final class RouteSets {
+
+  /** It is a job and no route set, but it is left out in the same way. */
+  public static final String RECONCILE = "reconcile";
+
+  private static final Pattern LEFT_OUT =
+      Pattern.compile("(?s)(.*?)(?:(?:^|:)(produce|dispatch|consume|maintain|reconcile))?");
+
+  private RouteSets() {}
+
+  public static List<String> of(Folder folder, List<Folder> project) {
+    List<String> routes = new ArrayList<>();
+    if (Folders.hasQuery(folder.dir())) {
+      routes.add("produce");
+    }
+    if (!folder.topic().isEmpty() && folder.equals(publisher(folder, project))) {
+      routes.add("dispatch");
+    }
+    if (folder.isConsumer()) {
+      routes.add("consume");
+    }
+    routes.add("maintain");
+    if (folder.isConsumer() && !Folders.totals(folder.dir()).isEmpty()) {
+      routes.add(RECONCILE);
+    }
+    return routes;
+  }
+
+  /** Returns the folder with the settings of this folder's topic, which its consumers may lack. */
+  static Folder publisher(Folder folder, List<Folder> project) {
+    return project.stream()
+        .filter(other -> !other.topic().isEmpty() && other.topic().equals(folder.topic()))
+        .min(Comparator.comparing(other -> other.isConsumer() && !Folders.hasQuery(other.dir())))
+        .orElse(folder);
+  }
+
+  /**
+   * Returns the folders that still have a route set. No folder takes over what is left out.
+   *
+   * @param leftOut each is a route set, a folder with those below it, or FOLDER:ROUTE_SET
+   */
+  static Map<Folder, List<String>> without(List<String> leftOut, Path root, List<Folder> project) {
+    Map<Folder, List<String>> routes = new LinkedHashMap<>();
+    project.forEach(folder -> routes.put(folder, of(folder, project)));
+    for (String option :
+        leftOut.stream().map(String::strip).filter(text -> !text.isEmpty()).toList()) {
+      Matcher parts = LEFT_OUT.matcher(option);
+      Path dir = Folders.absolute(root.resolve(parts.matches() ? parts.group(1) : option));
+      List<Folder> folders =
+          project.stream()
+              .filter(folder -> Folders.absolute(folder.dir()).startsWith(dir))
+              .toList();
+      if (folders.isEmpty()) {
+        throw new StartupException(
+            "--without=%s names neither a route set nor a folder of the project".formatted(option),
+            "Write produce, dispatch, consume, maintain or reconcile, a folder such as %s, or both as FOLDER:consume."
+                .formatted(
+                    Folders.absolute(root).relativize(Folders.absolute(project.get(0).dir()))));
+      }
+      folders.forEach(
+          folder ->
+              routes
+                  .get(folder)
+                  .removeIf(set -> parts.group(2) == null || set.equals(parts.group(2))));
+    }
+    routes.values().removeIf(List::isEmpty);
+    if (routes.isEmpty() || routes.containsValue(List.of(RECONCILE))) {
+      throw new StartupException("--without leaves no route set to run", "Keep at least maintain.");
+    }
+    return routes;
+  }
+}

@@ -1,0 +1,249 @@
+package io.twinbox.serve;
+
+import static io.twinbox.testing.Patience.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.local.InvoicesSample;
+import io.twinbox.local.LocalPostgres;
+import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.testing.Patience;
+import io.twinbox.testing.TwinboxProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Real processes of serve, on a PostgreSQL server that the test may crash. */
+class ServeProcessTest {
+
+  private final LocalPostgres postgres = LocalPostgres.start();
+  private final List<TwinboxProcess> processes = new ArrayList<>();
+  @TempDir private Path root;
+  private SampleProject project;
+  private SampleServices services;
+  private LocalBigQuery bigQuery;
+  private int orders;
+
+  @BeforeEach
+  void prepare() throws IOException {
+    new JdbcTemplate(postgres.dataSource()).execute("CREATE DATABASE shop");
+    services = new SampleServices(postgres.url("shop"));
+    project = SampleProject.writeTo(root);
+    bigQuery = LocalBigQuery.start("promises");
+    InvoicesSample.addTo(bigQuery, 100);
+    services.variables.put("BIGQUERY_EMULATOR_HOST", bigQuery.url());
+  }
+
+  @AfterEach
+  void stop() {
+    processes.forEach(TwinboxProcess::close);
+    services.close();
+    postgres.close();
+    if (bigQuery != null) {
+      bigQuery.close();
+    }
+  }
+
+  private TwinboxProcess start(TwinboxProcess.Launch launch) {
+    TwinboxProcess process = launch.with(services.variables).start();
+    processes.add(process);
+    return process;
+  }
+
+  private TwinboxProcess serve(String without) {
+    return start(TwinboxProcess.command("serve", root.toString(), "--without=" + without));
+  }
+
+  private String twinbox(String... arguments) {
+    TwinboxProcess command = start(TwinboxProcess.command(arguments));
+    assertThat(command.exitCode()).as(command::output).isZero();
+    return command.output();
+  }
+
+  private static void terminate(TwinboxProcess process) {
+    process.sigterm();
+    process.exitCode();
+  }
+
+  /** Does something while there is a backlog, and while calls wait for their responses. */
+  private void underLoad(Runnable fault) {
+    int requests = services.provider.requests().size();
+    services.provider.hold();
+    services.order(orders + 1, orders + 500);
+    orders += 500;
+    eventually().until(() -> services.provider.requests().size() > requests);
+    fault.run();
+    services.provider.release();
+    // Otherwise the messages of a killed process would come back only after a minute.
+    services.pubSub.expireLeases();
+  }
+
+  private void assertAllAppliedOnceAndInOrder(JdbcTemplate jdbc) {
+    Patience.whileAProcessStarts()
+        .until(
+            () ->
+                jdbc.queryForObject(
+                        "SELECT count(DISTINCT (consumer, what)) FROM applied", Integer.class)
+                    == 3 * orders);
+    assertThat(
+            jdbc.queryForList(
+                """
+        SELECT * FROM (SELECT consumer, n, lag(n) OVER (PARTITION BY consumer, n % 20 ORDER BY position) AS previous
+                       FROM applied, CAST(CAST(what AS jsonb) ->> 'n' AS int) AS n) AS step
+        WHERE n <> previous + 20"""))
+        .isEmpty();
+    assertThat(
+            services.provider.requests().stream()
+                .map(LocalProvider.Request::key)
+                .distinct()
+                .count())
+        .isEqualTo(2L * orders);
+  }
+
+  /** PostgreSQL ends all sessions, and recovers from its log. */
+  private void crashPostgres() {
+    String checkpointer = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
+    long pid = services.jdbc.queryForObject(checkpointer, Long.class);
+    ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+    eventually()
+        .ignoreExceptions()
+        .until(() -> services.jdbc.queryForObject(checkpointer, Long.class) != pid);
+  }
+
+  @Test
+  @Tag("long")
+  void twoInstancesSurviveKillsACrashOfTheDatabaseAndARestore() throws IOException {
+    project.set("invoices", "twinbox.produce.schedule=* * * * * Etc/UTC");
+    List<TwinboxProcess> first = List.of(serve(""), serve(""));
+    first.forEach(TwinboxProcess::ready);
+    for (TwinboxProcess instance : first) {
+      underLoad(instance::kill9);
+      serve("").ready();
+    }
+    underLoad(this::crashPostgres);
+
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+    String runs = "produce_run WHERE finished_at IS NOT NULL AND error IS NULL";
+    eventually().until(() -> services.count(runs) >= 3 && services.count("ledger_entry") == 100);
+    assertThat(
+            services.jdbc.queryForList(
+                "SELECT count(*) FROM %s GROUP BY date_trunc('minute', started_at)".formatted(runs),
+                Integer.class))
+        .containsOnly(1);
+
+    restoreByTheManual();
+  }
+
+  private void restoreByTheManual() throws IOException {
+    processes.forEach(ServeProcessTest::terminate);
+    new JdbcTemplate(postgres.dataSource()).execute("CREATE DATABASE backup TEMPLATE shop");
+    int lost = orders + 1;
+    TwinboxProcess old = serve("").ready();
+    underLoad(() -> {});
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+    terminate(old);
+    int requests = services.provider.requests().size();
+
+    services.useDatabase(postgres.url("backup"));
+    TwinboxProcess restored = serve("").ready();
+    eventually().until(() -> restored.output().contains("inbox payments: held"));
+    services.order(lost, orders);
+    twinbox("restore", "--reason=INC-7", "--yes");
+    for (String consumer : List.of("payments", "mail")) {
+      eventually()
+          .until(
+              () ->
+                  services.count("inbox_message WHERE consumer = '%s'".formatted(consumer)) == 500);
+      Path export =
+          Files.write(
+              root.resolve("export.csv"),
+              services.provider.requests().stream()
+                  .filter(request -> request.path().endsWith(consumer))
+                  .map(request -> request.key() + ",{}")
+                  .distinct()
+                  .toList());
+      twinbox(
+          "--consumer=" + consumer,
+          "call-settle",
+          "--made=" + export,
+          "--others=make",
+          "--reason=INC-7",
+          "--yes");
+    }
+
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+    assertThat(services.provider.requests().size()).isEqualTo(requests);
+    assertThat(twinbox("reconcile", project.path("invoices").toString(), "--from=2026-01-01"))
+        .contains("Balanced");
+  }
+
+  @Test
+  @Tag("slow")
+  void aConsumerMovesToItsOwnProcessAndBackWhileEventsFlow() throws IOException {
+    project.set("orders/payments", "provider.url=${PAYMENTS_PROVIDER_URL}");
+    TwinboxProcess whole = serve("topics/invoices").ready();
+    TwinboxProcess pod =
+        start(
+                TwinboxProcess.classes("pod")
+                    .with(
+                        "TWINBOX_ROUTES",
+                        "consume,maintain",
+                        "TWINBOX_TOPIC_DIR",
+                        project.path("orders/payments").toString(),
+                        "PROVIDER_KEY",
+                        "key-of-PAYMENTS"))
+            .ready();
+    TwinboxProcess rest = serve("topics/invoices,topics/orders/payments").ready();
+    // A kill leaves calls open, which the other kind of process must recognise as its own.
+    underLoad(whole::kill9);
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+
+    serve("topics/invoices").ready();
+    underLoad(() -> List.of(pod, rest).forEach(TwinboxProcess::sigterm));
+
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+  }
+
+  @Test
+  @Tag("long")
+  void aFaultyVersionDoesNotBecomeReadyAndTheOldOneKeepsWorking(@TempDir Path next)
+      throws Exception {
+    serve("").ready();
+    SampleProject.writeTo(next).write("stock/mail/apply.sql", "INSERT INTO missing VALUES (1)");
+    TwinboxProcess faulty = start(TwinboxProcess.command("serve", next.toString()));
+    Patience.whileAProcessStarts().until(() -> faulty.output().contains("Started 7 folders"));
+
+    underLoad(() -> {});
+
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+    assertThat(SampleServices.get(faulty.port(), "health/readiness", false).statusCode())
+        .isEqualTo(503);
+    assertThat(faulty.output()).containsPattern("\\[mail] .*do not fit the database");
+  }
+
+  @Test
+  @Tag("long")
+  void afterSigtermCallsInFlightFinishAndNoFurtherCallBegins() {
+    TwinboxProcess instance = serve("").ready();
+
+    underLoad(
+        () -> {
+          instance.sigterm();
+          eventually().until(() -> instance.output().contains("Stopping"));
+        });
+    instance.exitCode();
+
+    // Each of two consumers can have had one call in flight for each of the 20 ordering keys.
+    assertThat(services.count("applied WHERE consumer <> 'warehouse'"))
+        .isBetween(1L, 40L)
+        .isEqualTo(services.provider.requests().size());
+  }
+}

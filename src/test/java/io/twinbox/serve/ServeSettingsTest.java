@@ -1,0 +1,192 @@
+package io.twinbox.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import io.twinbox.files.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What serve decides before it connects to anything. */
+class ServeSettingsTest {
+
+  @TempDir private Path root;
+  private SampleProject project;
+
+  @BeforeEach
+  void writeProject() throws IOException {
+    project = SampleProject.writeTo(root);
+  }
+
+  private List<Folder> folders() {
+    return Folders.in(List.of(root)).stream().map(dir -> Folder.read(dir, Map.of())).toList();
+  }
+
+  private static Map<String, String> variables(String text) {
+    return Splitter.on(' ').withKeyValueSeparator('=').split(text);
+  }
+
+  private String sharedSecrets(String variables) {
+    return SharedSecrets.find(
+            folders(), new FolderSettings(folders(), variables(variables), Map.of()))
+        .toString();
+  }
+
+  private Map<String, List<String>> without(String... parts) {
+    Map<String, List<String>> routes = new HashMap<>();
+    RouteSets.without(List.of(parts), root, folders())
+        .forEach((folder, sets) -> routes.put(folder.name(), sets));
+    return routes;
+  }
+
+  @Test
+  void aVariableGoesOnlyToTheFolderWithTheLongestPrefix() throws IOException {
+    project.set("orders/eu", "twinbox.consumer=orders-eu");
+    FolderSettings settings =
+        new FolderSettings(folders(), Map.of("ORDERS_EU_PROVIDER_KEY", "secret"), Map.of());
+
+    assertThat(folders())
+        .filteredOn(folder -> settings.of(folder).containsProperty("provider.key"))
+        .extracting(Folder::name)
+        .containsExactly("orders-eu");
+    assertThat(folders())
+        .noneMatch(folder -> settings.of(folder).containsProperty("eu.provider.key"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      ${properties:provider.key} |                                            |                     | PROVIDER_KEY
+      ${env.TOKEN}               |                                            |                     | TOKEN
+      {{apiKey}}                 |                                            |                     | API_KEY
+      {{provider.key}}           |                                            | provider.key=${KEY} | KEY
+      {{mail.key}}               |                                            |                     | MAIL_KEY
+      none                       | ?proxyAuthPassword=RAW({{proxy.password}}) |                     | PROXY_PASSWORD
+      none                       | ?sslBundle=bank                            |                     | SPRING_SSL_BUNDLE_PEM_BANK_KEYSTORE_PRIVATEKEY
+      none                       | ?sslBundle={{bundle}}                      | bundle=bank         | SPRING_SSL_BUNDLE_JKS_BANK_KEYSTORE_PASSWORD
+      """)
+  void twoCallsMayNotReadTheSameVariable(
+      String header, String options, String setting, String variable) throws IOException {
+    for (String folder : List.of("orders/payments", "stock/mail")) {
+      project.set(folder, "provider.url=https://example.com\n" + Objects.toString(setting, ""));
+      project.write(
+          folder + "/call.camel.yaml",
+          SampleProject.CALL
+              .replace("${properties:provider.key}", header)
+              .replace("{{twinbox.consumer}}", Objects.toString(options, "")));
+    }
+
+    assertThat(sharedSecrets(variable + "=sk_live"))
+        .contains("orders/payments", "stock/mail", "would share " + variable)
+        .doesNotContain("sk_live");
+  }
+
+  @Test
+  void eachCallNeedsItsOwnMountedFile(@TempDir Path first, @TempDir Path second)
+      throws IOException {
+    Files.writeString(first.resolve("provider.key"), "a");
+    Files.writeString(second.resolve("provider.key"), "b");
+    String forAll = "SPRING_CONFIG_IMPORT=configtree:%s/".formatted(first);
+
+    assertThat(sharedSecrets(forAll)).contains("would share provider.key");
+    assertThat(
+            sharedSecrets(forAll + " MAIL_SPRING_CONFIG_IMPORT=configtree:%s/".formatted(second)))
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void twoConsumersCanShareAKeyOnPurpose() {
+    assertThat(
+            sharedSecrets(
+                "PROVIDER_URL= KEY=a MAIL_PROVIDER_KEY=${KEY} PAYMENTS_PROVIDER_KEY=${KEY}"))
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void aCallThatWouldMissItsOwnVariableIsRefused() throws IOException {
+    project.write(
+        "stock/mail/call.camel.yaml",
+        SampleProject.CALL.replace("properties:provider.key", "env.TOKEN"));
+
+    assertThat(sharedSecrets("TOKEN=a MAIL_TOKEN=b")).contains("would not get MAIL_TOKEN");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      PROVIDER_KEY=a                       | Set PAYMENTS_PROVIDER_KEY and MAIL_PROVIDER_KEY
+      TWINBOX_ROUTES=consume               | use --without
+      TWINBOX_CONSUME_REPEATCALL=23h       | would apply to every folder
+      TWINBOX_TOPIC_DIR=topics/invoices    | selects one folder
+      LEDGER_TOPIC_NAME=orders             | changes topic.name
+      INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | backfill would not see
+      LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | they share one console
+      WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
+      """)
+  void aMistakenVariableIsRefusedEvenIfAFolderIsBrokenAndLeftOut(String variable, String error)
+      throws IOException {
+    project.set("warehouse", "topic.name=warehouse");
+    project.write("stock/mail/call.camel.yaml", SampleProject.CALL + "]");
+
+    assertThatThrownBy(
+            () ->
+                new ProjectService(
+                    root, List.of("topics/stock/mail"), variables(variable), Map.of()))
+        .hasMessageContaining(error);
+  }
+
+  @Test
+  void noFolderTakesOverWhatIsLeftOut() {
+    assertThat(
+            without(
+                "produce",
+                "topics/stock/",
+                "./topics/orders:dispatch",
+                "topics/orders/payments:consume"))
+        .isEqualTo(
+            Map.of(
+                "invoices",
+                List.of("dispatch", "maintain"),
+                "ledger",
+                List.of("consume", "maintain", "reconcile"),
+                "orders",
+                List.of("maintain"),
+                "payments",
+                List.of("maintain"),
+                "warehouse",
+                List.of("consume", "maintain")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"consumer", "topics/order", "topics/orders:publish", "topics"})
+  void aMisspeltPartOrTheWholeProjectCannotBeLeftOut(String part) {
+    assertThatThrownBy(() -> without(part)).hasMessageStartingWith("--without");
+  }
+
+  @Test
+  void consumersShareTheConnectionsThatTopicsAndReconcileDoNotNeed() {
+    Map<Folder, List<String>> routes = RouteSets.without(List.of(), root, folders());
+
+    assertThat(Connections.divide(45, routes, folder -> 12).values())
+        .containsExactly(5, 8, 3, 8, 8, 3, 8);
+    assertThat(Connections.divide(500, routes, folder -> 12).values()).containsOnly(12);
+    assertThatThrownBy(() -> Connections.divide(24, routes, folder -> 12))
+        .hasMessageContaining("needs at least 25");
+  }
+}

@@ -1,0 +1,132 @@
+package io.twinbox.serve;
+
+import static io.twinbox.testing.Patience.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.local.FreePort;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the service in this JVM, without the topic that needs BigQuery. */
+@Tag("slow")
+class ServeTest {
+
+  private final SampleServices services = new SampleServices(TwinboxTest.createDatabase());
+  private final int port = FreePort.next();
+  @TempDir private Path root;
+  private SampleProject project;
+  private ProjectService service;
+
+  @BeforeEach
+  void prepare() throws IOException {
+    project = SampleProject.writeTo(root);
+    service =
+        new ProjectService(
+            root,
+            List.of("topics/invoices"),
+            services.variables,
+            Map.of(
+                "server.port",
+                "" + port,
+                "twinbox.consume.max-attempts",
+                "1",
+                "logging.level.root",
+                "WARN"));
+  }
+
+  @AfterEach
+  void stop() {
+    service.close();
+    services.close();
+  }
+
+  private void start() {
+    service.load(45);
+    service.start((settings, pool) -> {});
+  }
+
+  private int status(String health) throws Exception {
+    return SampleServices.get(port, "health/" + health, false).statusCode();
+  }
+
+  @Test
+  void onePortCoversAllFoldersAndEachCallSendsItsOwnKey() throws Exception {
+    services.order(1, 1);
+    start();
+    eventually().until(() -> services.count("applied") == 3);
+
+    assertThat(services.provider.requests())
+        .extracting(request -> request.path() + " " + request.headers().get("authorization"))
+        .containsExactlyInAnyOrder("/payments Bearer key-of-PAYMENTS", "/mail Bearer key-of-MAIL");
+    assertThat(status("readiness")).isEqualTo(200);
+    assertThat(SampleServices.get(port, "prometheus", false).statusCode()).isEqualTo(401);
+    String metrics = SampleServices.get(port, "prometheus", true).body();
+    assertThat(metrics)
+        .containsOnlyOnce("# TYPE twinbox_pubsub_up ")
+        .containsOnlyOnce("\njvm_threads_live_threads")
+        .containsPattern("twinbox_call_seconds_count\\{.*stock/mail.*topic=\"stock\"} 1");
+    assertThat(metrics.lines().filter(line -> line.startsWith("twinbox_pubsub_up"))).hasSize(5);
+  }
+
+  @Test
+  void theUptimePathReportsALongPauseAndADeadLetterButNamesThemOnlyToALogin() throws Exception {
+    start();
+    services.jdbc.queryForList("SELECT twinbox_pause('consume', 'payments', 'INC-7')");
+    service.sample();
+    assertThat(status("attention")).isEqualTo(200);
+
+    services.jdbc.update("UPDATE twinbox_pause SET paused_at = now() - interval '31 minutes'");
+    services.jdbc.execute("ALTER TABLE applied ADD CHECK (consumer <> 'mail')");
+    services.order(1, 1);
+    eventually().until(() -> services.count("inbox_message WHERE state = 'dead'") == 1);
+    service.sample();
+
+    assertThat(status("attention")).isEqualTo(503);
+    assertThat(status("liveness")).isEqualTo(200);
+    assertThat(status("readiness")).isEqualTo(200);
+    assertThat(SampleServices.get(port, "health/attention", false).body())
+        .isEqualTo("{\"status\":\"DOWN\"}");
+    assertThat(SampleServices.get(port, "health/attention", true).body())
+        .contains("\"inbox mail\":\"dead\"", "\"inbox payments\":\"paused\"");
+  }
+
+  @Test
+  void aMistakeInTheLastFolderStopsTheStartBeforeAnyWork() throws Exception {
+    project.write("stock/mail/handle.camel.yaml", "- from: [");
+    services.order(1, 1);
+    services.pubSub.addBacklog(
+        "projects/promises/topics/orders",
+        List.of(PubsubMessage.newBuilder().putAttributes("outbox_id", "1").build()));
+
+    assertThatThrownBy(this::start).hasMessageEndingWith("stock/mail did not start.");
+    assertThat(status("readiness")).isEqualTo(503);
+    service.close();
+
+    assertThat(services.pubSub.stats().deliveries()).isZero();
+    assertThat(services.count("pubsub_outbox_done")).isZero();
+  }
+
+  @Test
+  void whileAConsumerDoesNotFitTheDatabaseTheOthersWorkAndTheProcessIsNotReady() throws Exception {
+    project.write("stock/mail/apply.sql", "INSERT INTO sent VALUES (1)");
+    services.order(1, 1);
+    start();
+    eventually().until(() -> services.count("applied") == 2);
+    assertThat(status("readiness")).isEqualTo(503);
+
+    services.jdbc.execute("CREATE TABLE sent (n int)");
+
+    eventually().until(() -> services.count("sent") == 1);
+    assertThat(status("readiness")).isEqualTo(200);
+  }
+}
