@@ -1,5 +1,7 @@
 package io.twinbox.command;
 
+import io.twinbox.config.TopicSettings;
+import io.twinbox.files.Folders;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
@@ -15,6 +17,12 @@ record ProduceCommand(Environment environment, Consumer<String[]> application) i
 
   @Override
   public void run() {
+    String topic = environment.getProperty("topic.name", "");
+    if (!topic.isEmpty() && !Folders.hasQuery(TopicSettings.folder(environment))) {
+      throw new IllegalArgumentException(
+          "Found no query.sql for the topic %s. Run this in the folder that has the query."
+              .formatted(topic));
+    }
     runWith("--produce.on-request=true");
   }
 

@@ -107,10 +107,13 @@ final class ServeCommand implements Callable<Integer> {
       if (Folders.hasQuery(dir)) {
         own.addAll(TopicQuery.check(dir.resolve("query.sql"), settings));
       }
-      if (Folders.hasCall(dir) && !Folders.hasHandler(dir)) {
+      boolean isConsumer =
+          Folders.hasCall(dir) || (ReconciledFolder.isConsumer(settings) && !Folders.hasQuery(dir));
+      if (isConsumer && !Folders.hasHandler(dir)) {
         own.add(
             new Finding(
-                "There is a call.camel.yaml, but no handle.camel.yaml", "Add the handler."));
+                "This consumer has no handle.camel.yaml",
+                "Add the handler, or leave out the folder with --without."));
       }
       own.forEach(
           found ->

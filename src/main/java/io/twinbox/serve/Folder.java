@@ -19,18 +19,15 @@ public record Folder(Path dir, String topic, String subscription, String consume
    */
   public static Folder read(Path dir, Map<String, String> arguments) {
     try {
-      return of(TopicSettings.read(dir, new HashMap<>(arguments)));
+      Environment settings = TopicSettings.read(dir, new HashMap<>(arguments));
+      return new Folder(
+          dir,
+          settings.getRequiredProperty("topic.name"),
+          settings.getRequiredProperty("subscription.name"),
+          settings.getRequiredProperty("twinbox.consumer"));
     } catch (PlaceholderResolutionException e) {
       throw new StartupException(dir + ": " + e.getMessage(), "Set that variable.");
     }
-  }
-
-  private static Folder of(Environment settings) {
-    return new Folder(
-        TopicSettings.folder(settings),
-        settings.getRequiredProperty("topic.name"),
-        settings.getRequiredProperty("subscription.name"),
-        settings.getRequiredProperty("twinbox.consumer"));
   }
 
   public boolean has(String file) {

@@ -56,10 +56,16 @@ final class FolderSettings {
           "twinbox.produce.from",
           "twinbox.produce.max-events");
 
-  /** There is one console, so it cannot follow different rules. */
+  /**
+   * There is one console. Nothing would publish the events that a handler emits in a second
+   * database.
+   */
   private static final List<String> ALWAYS_SHARED =
       List.of(
-          "twinbox.operate.viewers", "twinbox.operate.operators", "twinbox.operate.login-required");
+          "spring.datasource.url",
+          "twinbox.operate.viewers",
+          "twinbox.operate.operators",
+          "twinbox.operate.login-required");
 
   private final List<Folder> folders;
   private final Map<String, String> variables;
@@ -189,9 +195,10 @@ final class FolderSettings {
         if (!Objects.equals(settings.getProperty(name), console.getProperty(name))) {
           findings.add(
               new Finding(
-                  "%s and %s have different values of %s, but they share one console"
+                  "%s and %s have different values of %s, but a service has one database and one console"
                       .formatted(first.dir(), folder.dir(), name),
-                  "Set %s for the whole service.".formatted(SettingNames.variable(name))));
+                  "Set %s for the whole service, or divide the folders between two services with --without."
+                      .formatted(SettingNames.variable(name))));
         }
       }
     }

@@ -1,24 +1,19 @@
 package io.twinbox.serve;
 
 import io.twinbox.config.Edition;
-import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import java.net.URL;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +28,9 @@ public final class ProjectService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.serve");
   private static final String CONCURRENCY = "twinbox.consume.concurrency";
   private static final String SCHEDULED = "twinbox.reconcile.scheduled";
-  private static final String URL = "spring.datasource.url";
   private static final int SECONDS_BETWEEN_JOBS = 30;
 
   private final Path project;
-  private final List<Folder> folders;
   private final FolderSettings settings;
   private final Map<Folder, List<String>> routes;
   private final Twinboxes twinboxes;
@@ -56,7 +49,8 @@ public final class ProjectService implements AutoCloseable {
       Map<String, String> variables,
       Map<String, String> options) {
     this.project = project;
-    folders = Folders.in(List.of(project)).stream().map(dir -> Folder.read(dir, options)).toList();
+    List<Folder> folders =
+        Folders.in(List.of(project)).stream().map(dir -> Folder.read(dir, options)).toList();
     settings = new FolderSettings(folders, variables, options);
     StartupException.throwIfAny(settings.checkShared());
     routes = RouteSets.without(without, project, folders);
@@ -81,18 +75,9 @@ public final class ProjectService implements AutoCloseable {
                 settings.of(folder).getRequiredProperty(Connections.POOL_SIZE, Integer.class));
     Map<String, HealthIndicator> health =
         Map.of("folders", twinboxes::readiness, "overview", attention);
-    Set<List<String>> migrated = new HashSet<>();
     pools.forEach(
         (folder, pool) -> {
-          Environment own = settings.of(folder);
-          Map<String, String> overrides = overrides(folder, own, pool);
-          // The user can decide the schema, so it is part of what identifies the tables.
-          if (!migrated.add(
-              Stream.of(URL, "spring.datasource.username")
-                  .map(name -> own.resolvePlaceholders("${" + name + ":}"))
-                  .toList())) {
-            overrides.put("spring.flyway.enabled", "false");
-          }
+          Map<String, String> overrides = overrides(folder, settings.of(folder), pool);
           twinboxes.load(folder, settings.withoutFiles(folder), overrides, health);
           log.info(
               "Loaded {}: {}, with up to {} connections",
@@ -139,8 +124,7 @@ public final class ProjectService implements AutoCloseable {
                       Environment own = context.getEnvironment();
                       if (routes.get(folder).contains(RouteSets.RECONCILE)
                           && own.getRequiredProperty(SCHEDULED, Boolean.class)) {
-                        reconcileIfDue.accept(
-                            withOutbox(folder, own), context.getBean(DataSource.class));
+                        reconcileIfDue.accept(own, context.getBean(DataSource.class));
                       }
                     }));
     log.info(
@@ -170,21 +154,6 @@ public final class ProjectService implements AutoCloseable {
         .running()
         .forEach((folder, context) -> problems.addAll(Attention.problemsOf(folder, context)));
     attention.update(problems);
-  }
-
-  /** If the consumer has its own database, reconcile also needs that of the topic. */
-  private Environment withOutbox(Folder folder, Environment own) {
-    Environment topic = settings.of(RouteSets.publisher(folder, folders));
-    Map<String, Object> databases = new HashMap<>();
-    if (!own.getRequiredProperty(URL).equals(topic.getProperty(URL))) {
-      for (String part : List.of("url", "username", "password")) {
-        databases.put(
-            "twinbox.reconcile.inbox." + part, own.getProperty("spring.datasource." + part, ""));
-        databases.put(
-            "spring.datasource." + part, topic.getProperty("spring.datasource." + part, ""));
-      }
-    }
-    return TopicSettings.with(own, databases);
   }
 
   @Override

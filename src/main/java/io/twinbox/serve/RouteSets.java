@@ -41,7 +41,7 @@ public final class RouteSets {
   }
 
   /** Returns the folder with the settings of this folder's topic, which its consumers may lack. */
-  static Folder publisher(Folder folder, List<Folder> project) {
+  private static Folder publisher(Folder folder, List<Folder> project) {
     return project.stream()
         .filter(other -> !other.topic().isEmpty() && other.topic().equals(folder.topic()))
         .min(Comparator.comparing(other -> other.isConsumer() && !Folders.hasQuery(other.dir())))

@@ -51,7 +51,7 @@ public final class Twinboxes implements AutoCloseable {
   }
 
   /**
-   * Migrates the folder's database and builds its routes, which wait for {@link #start}.
+   * Builds the folder's routes, which wait for {@link #start}.
    *
    * @param overrides win over all other settings
    */

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
+import io.twinbox.command.Commands;
 import io.twinbox.files.Folders;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.env.MockEnvironment;
+import picocli.CommandLine;
 
 /** What serve decides before it connects to anything. */
 class ServeSettingsTest {
@@ -136,7 +141,8 @@ class ServeSettingsTest {
       TWINBOX_TOPIC_DIR=topics/invoices    | selects one folder
       LEDGER_TOPIC_NAME=orders             | changes topic.name
       INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | backfill would not see
-      LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | they share one console
+      LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | one console
+      LEDGER_SPRING_DATASOURCE_URL=other   | one database
       WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
       """)
   void aMistakenVariableIsRefusedEvenIfAFolderIsBrokenAndLeftOut(String variable, String error)
@@ -149,6 +155,24 @@ class ServeSettingsTest {
                 new ProjectService(
                     root, List.of("topics/stock/mail"), variables(variable), Map.of()))
         .hasMessageContaining(error);
+  }
+
+  @Test
+  void theCommandNamesEveryFolderWithAMistake() throws IOException {
+    Files.delete(project.path("orders/warehouse/handle.camel.yaml"));
+    project.set("stock/mail", "twinbox.consume.concurrency=0");
+    StringWriter errors = new StringWriter();
+    CommandLine line =
+        Commands.line(new MockEnvironment(), arguments -> {}, null).setErr(new PrintWriter(errors));
+
+    assertThat(line.execute("serve", root.toString())).isEqualTo(1);
+    assertThat(line.execute("serve", project.path("orders").toString())).isEqualTo(2);
+
+    assertThat(errors.toString())
+        .contains(
+            "warehouse: This consumer has no handle.camel.yaml",
+            "mail/topic.properties:6: twinbox.consume.concurrency must be",
+            "orders is only a part of a project");
   }
 
   @Test
