@@ -238,6 +238,8 @@ class ConsoleInBrowserTest extends TwinboxTest {
             .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
       }
     }
+    // A process that produces at an interval has produce-schedule instead of this route.
+    steps.remove("(ID: produce-ticks-poll)");
     assertThat(steps).contains("(ID: dead-letter-call)");
     return steps;
   }
