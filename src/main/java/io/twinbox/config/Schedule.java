@@ -31,7 +31,7 @@ public final class Schedule {
   /** A fixed date, so that a schedule does not become invalid as time passes. */
   private static final Instant CHECKED_FROM = Instant.parse("2027-01-01T00:00:00Z");
 
-  /** Those of 28 years, after which the calendar repeats. */
+  /** The clocks change twice a year, and the calendar repeats after 28 years. */
   private static final int CLOCK_CHANGES = 56;
 
   private final String text;

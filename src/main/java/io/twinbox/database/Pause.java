@@ -135,7 +135,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return pause == null && !isStopping && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
   }
 
-  /** Lets work finish that has begun, when the process is about to end. */
+  /** Refuses new work during a shutdown. Work in progress can still finish. */
   public synchronized void refuseFurtherWork() {
     isStopping = true;
   }

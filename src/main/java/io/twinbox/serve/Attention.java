@@ -73,7 +73,8 @@ final class Attention implements HealthIndicator {
             .run(overview, Map.of(), "twinbox", false)
             .rows()) {
       String state = String.valueOf(row.get("state"));
-      // A reconcile of an empty time range is no fault. After two such nights, it becomes overdue.
+      // A reconcile of an empty time range is not a fault. After two such nights, it becomes
+      // overdue.
       if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
         // For a query or for totals, the column has the time of the last run instead.
         boolean hasStart =

@@ -17,7 +17,7 @@ final class Connections {
 
   static final String POOL_SIZE = "spring.datasource.hikari.maximum-pool-size";
 
-  /** The nightly runs follow one another, and open these outside the pools. */
+  /** Only one nightly reconcile runs at a time. It opens two connections outside the pools. */
   private static final int FOR_RECONCILE = 2;
 
   private static final Set<String> WORKING = Set.of("produce", "dispatch", "consume");

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Decides what each folder of a project runs. */
 public final class RouteSets {
 
-  /** It is a job and no route set, but it is left out in the same way. */
+  /** The nightly reconcile is not a route set, but --without treats it as one. */
   public static final String RECONCILE = "reconcile";
 
   private static final Pattern LEFT_OUT =

@@ -64,7 +64,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Adds a folder that exists to main.tf. It may be both a topic and its consumer. */
+  /** Adds an existing folder to main.tf. It may be both a topic and its consumer. */
   void addEntries(Path dir) throws IOException {
     PropertyResolver settings = TopicSettings.read(dir, Map.of());
     String topic = settings.getProperty("topic.name");
@@ -76,7 +76,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Gives a folder that exists its pods. check --fix corrects the list of files. */
+  /** Writes the overlay of an existing folder. check --fix corrects the list of files. */
   void addOverlay(Path dir, String migrateWith) throws IOException {
     boolean isTopic = templates.consumer() == null;
     Path overlay = dir.resolve("kustomization.yaml");
