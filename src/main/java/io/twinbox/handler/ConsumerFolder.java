@@ -216,8 +216,17 @@ public final class ConsumerFolder {
 
   /** Adds the guarded routes to Camel, in place of those that were loaded before. */
   public void start() {
+    ReadableIds.assign(camel, all(ReachableRoutes::routes), !mayReadRouteId());
     GuardedSteps.removeRoutes(camel);
     all(ReachableRoutes::files).forEach(file -> file.addTo(camel, all(ReachableRoutes::routes)));
+  }
+
+  /** An id such as route1 may then be part of an idempotency key, which must never change. */
+  private boolean mayReadRouteId() {
+    return (Folders.hasCall(dir) && !Folders.jars(dir).isEmpty())
+        || files().stream()
+            .map(TopicFile::beginning)
+            .anyMatch(text -> text.contains("routeId") || text.contains("RouteId"));
   }
 
   /** For a command: also starts Camel, which only then builds the routes. */

@@ -84,7 +84,7 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
     return new GuardedStep(target, inTransaction, sqlFile(step));
   }
 
-  private static String sqlFile(NamedNode step) {
+  static String sqlFile(NamedNode step) {
     Matcher file = SQL_FILE.matcher(step.getLabel());
     return file.find() ? file.group(1) : null;
   }

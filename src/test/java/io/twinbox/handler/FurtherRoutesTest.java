@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.test.TopicTests;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.Steps;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +15,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
+import org.apache.camel.NamedNode;
+import org.apache.camel.model.ModelCamelContext;
+import org.apache.camel.model.RouteDefinition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,5 +179,36 @@ class FurtherRoutesTest extends TwinboxTest {
         .extracting(mistake -> mistake.replaceAll(".*:1: | is missing here.*", ""))
         .contains("beans.camel.yaml", "my text.txt", "store.camel.yaml")
         .doesNotContain("unused.camel.yaml");
+  }
+
+  private List<String> ids() throws Exception {
+    try (CamelContext camel =
+        TopicCamel.create(TopicSettings.read(topicDir, Map.of()), jdbc.getDataSource())) {
+      ConsumerFolder folder = new ConsumerFolder(camel, topicDir);
+      folder.guard(jdbc.getDataSource(), null);
+      folder.startWithCamel();
+      List<RouteDefinition> routes = ((ModelCamelContext) camel).getRouteDefinitions();
+      return Stream.concat(routes.stream(), Steps.of(routes).stream())
+          .map(NamedNode::getId)
+          .toList();
+    }
+  }
+
+  @Test
+  void routesAndSqlStepsWithoutAnIdGetAReadableOneUnlessAKeyMayDependOnIt() throws Exception {
+    String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
+    file("handle", "to: %s, to: 'direct:apply'".formatted(post));
+    file(
+        "apply",
+        "to: %s, choice: {when: [{id: call, simple: 'true', steps: [to: {id: mine, uri: %1$s}]}]}"
+            .formatted(post));
+    file("call", "log: a");
+    assertThat(ids())
+        .contains("handle", "call-2", "direct-apply", "post.sql", "post.sql-2", "mine");
+
+    file(
+        "call",
+        "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/${routeId}'}");
+    assertThat(ids()).contains("post.sql").filteredOn(id -> id.startsWith("route")).hasSize(3);
   }
 }
