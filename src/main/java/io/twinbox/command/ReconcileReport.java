@@ -40,6 +40,30 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
     folder.balances.forEach(this::printBalance);
   }
 
+  void printVerdict(List<ReconciledFolder> folders, boolean isOpen) {
+    List<ReconciledFolder> empty = folders.stream().filter(ReconciledFolder::isEmpty).toList();
+    if (!empty.isEmpty()) {
+      out.printf("%nNot compared (no totals, and no events in this outbox and time range):%n");
+      empty.forEach(folder -> out.println("  " + folder.dir));
+    }
+    out.printf("%nVerdict: %s.%n", verdict(folders, isOpen));
+  }
+
+  private static String verdict(List<ReconciledFolder> folders, boolean isOpen) {
+    List<String> faulty =
+        folders.stream().filter(ReconciledFolder::needsRepair).map(f -> f.dir.toString()).toList();
+    if (!faulty.isEmpty()) {
+      return "Something needs repair in " + String.join(", ", faulty);
+    } else if (isOpen || folders.stream().anyMatch(f -> f.pending() > 0 || f.readNothing)) {
+      return "Nothing to repair so far, but not everything could be compared yet";
+    } else if (folders.stream().anyMatch(f -> !f.balances.isEmpty())) {
+      return "Nothing to repair, and all totals balance";
+    }
+    return folders.stream().allMatch(f -> f.states.isEmpty())
+        ? "Nothing was compared"
+        : "Nothing to repair, but no amounts were compared";
+  }
+
   void printStates(List<State> states) {
     for (State state : states) {
       out.printf("%,12d  %s%n", state.events(), state.state());

@@ -194,6 +194,14 @@ final class ReconciledFolder implements AutoCloseable {
     return states.stream().filter(State::pending).mapToLong(State::events).sum();
   }
 
+  /** Whether there was nothing to compare, and no mistake is to blame for that. */
+  boolean isEmpty() {
+    return error == null
+        && states.isEmpty()
+        && balances.isEmpty()
+        && MisnamedFiles.totalsIn(dir).isEmpty();
+  }
+
   boolean needsRepair() {
     return error != null
         || states.stream().anyMatch(state -> !state.names().isEmpty())

@@ -1,9 +1,13 @@
 package io.twinbox.command;
 
 import io.twinbox.command.cli.LocalRunSettings;
+import io.twinbox.command.cli.NamedFolders;
 import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Selector;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import org.springframework.core.env.Environment;
@@ -47,7 +51,7 @@ final class SelectedRun {
     return command.userObject() instanceof OperationCommand || Selector.appliesTo(command.name());
   }
 
-  /** An unknown command may be an operation of the selected folder. */
+  /** An unknown command may be an operation of the selected folder, or of one below this one. */
   OptionalInt retry(ParameterException mistake) {
     if (!mistake.getCommandLine().equals(line)
         || line.getParseResult().unmatched().isEmpty()
@@ -69,9 +73,15 @@ final class SelectedRun {
             "This operation has its own parameter named topic or consumer. To select the operation's folder, put the option before the operation's name.");
       }
       ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+      List<String> arguments = new ArrayList<>(parsed.originalArgs());
+      if (wanted.isEmpty() && !parsed.unmatched().isEmpty()) {
+        Path top = Selector.start(environment);
+        wanted = new NamedFolders(top).ownerOf(arguments.get(0), top).orElse(wanted);
+        arguments.addAll(0, wanted.arguments(name -> name));
+      }
       if (applied != null
           || wanted.isEmpty()
-          || command.isUsageHelpRequested()
+          || (command.isUsageHelpRequested() && parsed.unmatched().isEmpty())
           || (!parsed.hasSubcommand() && parsed.unmatched().isEmpty())) {
         return OptionalInt.empty();
       }
@@ -83,7 +93,7 @@ final class SelectedRun {
               .apply(new Selector(environment, wanted, command.commandSpec().name()).settings())
               .setOut(line.getOut())
               .setErr(line.getErr())
-              .execute(parsed.originalArgs().toArray(String[]::new)));
+              .execute(arguments.toArray(String[]::new)));
     } catch (SQLException | RuntimeException e) {
       return OptionalInt.of(Commands.explain(e, line, environment));
     }

@@ -251,4 +251,40 @@ class SelectionTest extends CommandTestBase {
     assertThat(refusal("search --for=M\uFFFD\uFFFDller/2")).contains("LC_ALL=C.UTF-8");
     assertThat(refusal("preview --csv=M\uFFFD\uFFFDller.csv")).contains("LC_ALL=C.UTF-8");
   }
+
+  @Test
+  void anOperationThatOnlyOneFolderBelowHasNeedsNoSelection() throws IOException {
+    Files.writeString(topicDir.resolve("project/topics/sales/audit/mine.operation.sql"), WHO);
+
+    assertThat(rows("mine", "who")).containsExactly("orders|orders-audit|payload.id");
+    assertThat(run("mine", "--help")).isZero();
+    assertThat(out.toString()).contains("Shows the selection.");
+    assertThat(refusal("who"))
+        .contains("Several folders", "--topic=stock, --consumer=stock-ledger");
+    assertThat(refusal("mine --consumer=stock-ledger")).contains("Unknown command");
+    settings.put("twinbox.topic-dir", topicDir.resolve("project/topics/stock").toString());
+    assertThat(refusal("mine")).contains("Unknown command");
+  }
+
+  @Test
+  void reconcileListsFoldersWithNothingToCompareTogetherAndEndsWithAVerdict() {
+    jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
+    assertThat(run("reconcile")).as("%s%s", out, err).isZero();
+    assertThat(out.toString())
+        .doesNotContain("No events were")
+        .endsWith("Verdict: Nothing was compared.\n");
+
+    put("{}");
+    assertThat(run("reconcile")).as("%s%s", out, err).isZero();
+    assertThat(out.toString())
+        .containsSubsequence(
+            "sales/ledger\n",
+            "Not compared",
+            "stock/ledger\n",
+            "Verdict: Nothing to repair so far");
+
+    jdbc.execute("UPDATE pubsub_outbox_queue SET due_at = 'infinity', attempts = 1");
+    assertThat(run("reconcile")).isOne();
+    assertThat(out.toString()).containsPattern("Verdict: Something needs repair in .*sales");
+  }
 }

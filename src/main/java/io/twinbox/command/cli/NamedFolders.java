@@ -1,8 +1,10 @@
 package io.twinbox.command.cli;
 
+import com.google.common.base.Joiner;
 import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,5 +134,22 @@ public final class NamedFolders {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the option for the only folder below this one that has the operation, if any has. */
+  public Optional<Selection> ownerOf(String operation, Path top) {
+    List<Selection> owners =
+        folders.stream()
+            .map(Named::dir)
+            .filter(dir -> Folders.absolute(dir).startsWith(Folders.absolute(top)))
+            .filter(dir -> Files.exists(dir.resolve(operation + ".operation.sql")))
+            .flatMap(dir -> optionFor(dir).stream())
+            .toList();
+    if (owners.size() > 1) {
+      throw new IllegalArgumentException(
+          "Several folders have the operation %s. Put one of these before its name: %s"
+              .formatted(operation, Joiner.on(", ").join(owners)));
+    }
+    return owners.stream().findFirst();
   }
 }

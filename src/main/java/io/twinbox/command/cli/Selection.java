@@ -2,6 +2,7 @@ package io.twinbox.command.cli;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -81,9 +82,15 @@ public record Selection(String topic, String consumer, String source) {
   /** Returns the options as a shell takes them. */
   @Override
   public String toString() {
-    return ((topic == null ? "" : TOPIC + "=" + Shell.quote(topic))
-            + (consumer == null ? "" : " " + CONSUMER + "=" + Shell.quote(consumer))
-            + (source == null ? "" : " " + SOURCE + "=" + Shell.quote(source)))
-        .strip();
+    return String.join(" ", arguments(Shell::quote));
+  }
+
+  public List<String> arguments(UnaryOperator<String> quote) {
+    return Stream.of(
+            topic == null ? null : TOPIC + "=" + quote.apply(topic),
+            consumer == null ? null : CONSUMER + "=" + quote.apply(consumer),
+            source == null ? null : SOURCE + "=" + quote.apply(source))
+        .filter(Objects::nonNull)
+        .toList();
   }
 }
