@@ -47,6 +47,11 @@ fact (step, name, state, count, since, error) AS (
   UNION ALL
   SELECT 4, consumer, CASE WHEN seen_at > now() - interval '1 minute' THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL FROM consumer
   UNION ALL
+  -- The local run keeps a session with this name open while it cannot load an edit.
+  SELECT 4, consumer, 'running an old handler', NULL, seen_at, 'The edit has errors or needs a migration. See the output of the local run.'
+  FROM consumer
+  WHERE 'twinbox outdated ' || md5(consumer) IN (SELECT application_name FROM pg_stat_activity WHERE datname = current_database())
+  UNION ALL
   SELECT 4, consumer, CASE WHEN due_at IS NULL THEN 'held back' WHEN due_at = 'infinity' THEN 'dead' WHEN failures > 0 THEN 'failing' ELSE 'waiting' END,
          count(*), min(least(stuck_since, last_dead_at)), NULL
   FROM transactional_inbox_dead_letter WHERE consumer IN (SELECT consumer FROM consumer) AND discarded_at IS NULL GROUP BY 2, 3
@@ -74,7 +79,7 @@ detailed (step, name, state, count, since, error, detail) AS (
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
        CASE
-         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue') THEN 'needs repair'
+         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler') THEN 'needs repair'
          WHEN state IN ('failing', 'held back', 'not running', 'paused', 'failed', 'nothing compared') THEN 'delayed'
          WHEN step = 5 THEN 'ok'
          WHEN state = 'last run' AND name IN (SELECT source FROM produce_schedule WHERE topic_name = :topic) THEN 'ok'

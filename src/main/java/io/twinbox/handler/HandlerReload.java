@@ -1,5 +1,7 @@
 package io.twinbox.handler;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.Causes;
@@ -11,6 +13,9 @@ import io.twinbox.files.MisnamedFiles;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +29,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.stereotype.Component;
+import org.springframework.util.DigestUtils;
 
 /**
  * Reloads the handler and its statements when they are edited. Camel's own reload would stop every
@@ -33,9 +40,11 @@ import org.springframework.stereotype.Component;
 @Component
 @ConditionalOnRouteSet("consume")
 @ConditionalOnProperty("twinbox.reload")
-class HandlerReload implements CamelContextConfiguration {
+class HandlerReload implements CamelContextConfiguration, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.reload");
+
+  private static final int POLLS_BETWEEN_RETRIES = 8;
 
   private final Path topicDir;
   private final Environment settings;
@@ -45,6 +54,10 @@ class HandlerReload implements CamelContextConfiguration {
   private final Changes changes;
   private String text;
   private List<Finding> findings = List.of();
+  private long polls;
+
+  /** It is open while an edit is not in use. The operation overview finds it by its name. */
+  private Connection marker;
 
   HandlerReload(
       TwinboxProperties properties,
@@ -76,7 +89,8 @@ class HandlerReload implements CamelContextConfiguration {
 
   private void poll(CamelContext camel) {
     try {
-      if (!changes.poll().isEmpty()) {
+      if (!changes.poll().isEmpty()
+          || (++polls % POLLS_BETWEEN_RETRIES == 0 && waitsForDatabase())) {
         reload(camel);
       }
     } catch (Exception e) {
@@ -87,31 +101,59 @@ class HandlerReload implements CamelContextConfiguration {
   /** Returns what is wrong with the edited files; if anything is, they are not used. */
   synchronized List<Finding> reload(CamelContext camel) throws Exception {
     String edited = read();
-    if (edited.equals(text)) {
+    if (edited.equals(text) && !waitsForDatabase()) {
       return findings;
     }
-    text = edited;
-    findings = new ArrayList<>(MisnamedFiles.in(topicDir));
+    List<Finding> found = new ArrayList<>(MisnamedFiles.in(topicDir));
     CamelContext trial =
         TopicCamel.create(settings, dataSource, new ApplicationContextBeanRepository(beans));
-    findings.addAll(
+    found.addAll(
         TopicCheck.checkRoutes(
             trial, topicDir, dataSource, warning -> {}, used -> {}, folder -> {}));
-    if (findings.isEmpty()) {
+    if (found.isEmpty()) {
       try {
         loader.loadConsumer(camel);
       } catch (StartupException e) {
-        findings.addAll(e.findings());
+        found.addAll(e.findings());
       }
     }
-    if (!findings.isEmpty()) {
+    boolean isNews = !edited.equals(text) || !found.equals(findings);
+    text = edited;
+    findings = found;
+    if (findings.isEmpty()) {
+      close();
+      log.info("Reloaded the handler and its statements.");
+    } else if (isNews) {
       log.warn(
-          "The edited handler has errors. The previous one keeps running.\n{}",
-          findings.stream().map(Finding::toString).collect(Collectors.joining("\n")));
-      return findings;
+          "The edited handler has errors. The previous one keeps running.\n{}{}",
+          findings.stream().map(Finding::toString).collect(Collectors.joining("\n")),
+          waitsForDatabase()
+              ? "\nThe edit is loaded as soon as it fits the database (docs/change-your-tables.md)."
+              : "");
+      markAsOutdated();
     }
-    log.info("Reloaded the handler and its statements.");
     return findings;
+  }
+
+  private synchronized boolean waitsForDatabase() {
+    return findings.stream().anyMatch(finding -> finding.remedy().contains("migrate the database"));
+  }
+
+  private void markAsOutdated() throws SQLException {
+    close();
+    marker =
+        DriverManager.getConnection(
+            settings.getProperty("spring.datasource.url"),
+            settings.getProperty("spring.datasource.username"),
+            settings.getProperty("spring.datasource.password"));
+    byte[] consumer = settings.getRequiredProperty("twinbox.consumer").getBytes(UTF_8);
+    marker.setClientInfo(
+        "ApplicationName", "twinbox outdated " + DigestUtils.md5DigestAsHex(consumer));
+  }
+
+  @Override
+  public synchronized void close() {
+    JdbcUtils.closeConnection(marker);
   }
 
   /** Returns the content of all files that the routes may use. */
