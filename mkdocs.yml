@@ -41,6 +41,7 @@ nav:
           - start-a-project.md
           - add-a-topic.md
           - test-a-topic.md
+          - change-your-tables.md
       - Events:
           - emit-from-a-service.md
           - schedule.md
@@ -55,6 +56,7 @@ nav:
           - write-a-request.md
           - connect-to-a-service.md
           - send-email.md
+          - send-webhooks.md
       - Advanced:
           - share-transactions.md
           - add-jars.md

@@ -80,7 +80,7 @@ record EndpointCheck(
           Finding.at(
               step,
               "`${...}` is not replaced in a URI",
-              "Set the header CamelHttpPath or CamelHttpQuery before this step."));
+              "Set the header CamelHttpPath or CamelHttpQuery before this step. For a whole URL, see docs/send-webhooks.md."));
       return;
     }
     if (component.startsWith("http")

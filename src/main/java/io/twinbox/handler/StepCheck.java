@@ -48,8 +48,8 @@ final class StepCheck {
   private static final String ALREADY_IN_TRANSACTION =
       "is not needed: the handler already runs in the transaction that records the message key. Remove it and keep its steps.";
   private static final String DYNAMIC =
-      "lets the message choose an endpoint. Use `choice` with one `to` for each. For a part of an"
-          + " HTTP path, set the header CamelHttpPath before `to`.";
+      "lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to`"
+          + " (docs/send-webhooks.md), or CamelHttpPath for a part of its path. For other endpoints, use `choice`.";
 
   /** Why common unsupported steps are rejected, and what to write instead. */
   private static final Map<String, String> REFUSED =

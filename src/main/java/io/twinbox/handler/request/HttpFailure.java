@@ -5,6 +5,7 @@ import io.twinbox.errors.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,10 +138,17 @@ final class HttpFailure {
     return date == null || date.isBefore(now) ? Duration.ZERO : Duration.between(now, date);
   }
 
-  /** Returns the status and the codes of a response, or what went wrong with the connection. */
+  /**
+   * Returns the status and the codes of a response, or what went wrong with the connection. It
+   * never quotes an invalid URL, which may contain a token.
+   */
   static String describe(Throwable failure) {
+    if (Throwables.getRootCause(failure) instanceof URISyntaxException invalid) {
+      return "The URL is not valid: " + invalid.getReason();
+    }
     if (!(Throwables.getRootCause(failure) instanceof HttpOperationFailedException response)) {
-      return Causes.describe(failure);
+      return Causes.describe(failure)
+          .replaceFirst("Invalid url: .*", "The URL is not valid: It has no scheme or no host");
     }
     String codes =
         response.getResponseBody() == null

@@ -75,6 +75,9 @@ public final class RequestSequence {
   /** The last response whose status its step calls final. */
   private Exception finalRefusal;
 
+  /** The host of the last request, if it came from a header. Otherwise, the step names it. */
+  private String chosenHost;
+
   private Throttle throttle = new Throttle() {};
 
   /**
@@ -216,12 +219,15 @@ public final class RequestSequence {
     }
     if (failure != null) {
       String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
+      boolean namesHost = chosenHost != null && (outage || HttpFailure.status(failure) > 0);
       throw new CallException(
           outage
               // The route is being reloaded.
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
           effective,
-          (step == null ? "" : step + ": ") + HttpFailure.describe(failure),
+          (step == null ? "" : step + ": ")
+              + HttpFailure.describe(failure)
+              + (namesHost ? " (host %s)".formatted(chosenHost) : ""),
           HttpFailure.status(failure),
           HttpFailure.retryAfter(failure),
           HttpFailure.isFinal(failure) || Causes.any(failure, cause -> cause.equals(finalRefusal)));
@@ -300,6 +306,7 @@ public final class RequestSequence {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
               .toString();
+      chosenHost = headers.get(Exchange.HTTP_URI) == null ? null : host;
       try {
         throttle.admit(host, !(atMostOnce && effective));
       } catch (RetryException e) {
