@@ -19,7 +19,7 @@ module "twinbox" {
   }
 
   consumers = {
-    orders-billing   = { topic = "orders" }
+    orders-billing   = { topic = "orders", reconcile = true }
     orders-warehouse = { topic = "orders" }
     stock-purchasing = { topic = "stock" }
   }

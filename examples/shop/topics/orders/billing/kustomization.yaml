@@ -4,6 +4,7 @@ resources:
   - ../../../../../k8s/processes/maintain
 components:
   - ../../../../../k8s/components/monitoring
+  - ../../../../../k8s/components/reconcile
 transformers:
   - ../../../../../k8s/names
 configMapGenerator:

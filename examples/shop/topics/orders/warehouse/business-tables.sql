@@ -10,7 +10,7 @@ CREATE TABLE shop_order (
   status      text NOT NULL
 );
 
--- The foreign key rejects an unknown item. An UPDATE of the stock would just find no row.
+-- The foreign key rejects an unknown item. The UPDATE of the stock would not notice it among an order's other items.
 CREATE TABLE order_line (
   order_id text NOT NULL REFERENCES shop_order,
   sku      text NOT NULL REFERENCES stock,

@@ -22,9 +22,6 @@
               - simple: ${header.type} == 'order.cancelled'
                 steps:
                   - to: sql:file:{{twinbox.topic-dir}}/cancel-order.sql?noop=true
-                  - validate:
-                      description: The order exists, and was not cancelled before
-                      simple: ${header.CamelSqlUpdateCount} == 1
                   - setHeader: {name: sign, constant: "-1"}
                   - to: sql:file:{{twinbox.topic-dir}}/reserve.sql?noop=true
               - simple: ${header.type} == 'refund.requested'

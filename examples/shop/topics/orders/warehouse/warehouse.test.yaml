@@ -44,7 +44,7 @@
 - name: The cancellation of an unknown order is rejected
   events:
     - {attributes: {type: order.cancelled}, payload: {order_id: O-9}}
-  error: Validation failed
+  error: The UPDATE changed no row
 
 - name: A misspelled type is rejected
   events:

@@ -9,6 +9,20 @@
       uri: direct:produce-backfill
       steps:
         - to:
+            id: produce-backfill-may-audit
+            uri: sql:classpath:sql/produce/may-audit.sql
+            parameters:
+              outputType: SelectOne
+        - filter:
+            id: produce-backfill-if-permitted
+            expression:
+              simple:
+                expression: "${body} == true"
+            steps:
+              - to:
+                  id: produce-backfill-audit
+                  uri: sql:classpath:sql/produce/audit-backfill.sql
+        - to:
             id: produce-backfill-first-step
             uri: direct:produce
         - loop:

@@ -8,16 +8,17 @@ import org.apache.camel.spring.boot.CamelAutoConfiguration;
 import org.apache.camel.test.spring.junit5.CamelSpringBootTest;
 import org.apache.camel.test.spring.junit5.MockEndpointsAndSkip;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.boot.test.context.SpringBootTest;
 
 /** The route {@code produce-backfill} alone, without BigQuery and a database. */
 @CamelSpringBootTest
 @SpringBootTest(
-    classes = CamelAutoConfiguration.class,
+    classes = {CamelAutoConfiguration.class, PGSimpleDataSource.class},
     webEnvironment = SpringBootTest.WebEnvironment.NONE,
     properties =
         "camel.main.routes-include-pattern=classpath:routes/produce/produce-backfill.camel.yaml")
-@MockEndpointsAndSkip("direct:produce")
+@MockEndpointsAndSkip("direct:(//)?produce|sql:.*")
 class BackfillRouteTest {
 
   @Produce("direct:produce-backfill")

@@ -1,5 +1,6 @@
 package io.twinbox.local;
 
+import io.twinbox.config.Edition;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.serve.Folder;
@@ -22,8 +23,7 @@ final class LocalTwinboxes {
       Map.ofEntries(
           Map.entry("twinbox.produce.interval", "1s"),
           Map.entry("twinbox.reload", "true"),
-          // Nothing costs money here, and there is no old pod to keep.
-          Map.entry("twinbox.edition", "0.6"),
+          // There is no old pod to keep.
           Map.entry("twinbox.consume.check-statements", "false"),
           Map.entry("twinbox.operate.login-required", "false"),
           Map.entry("twinbox.operate.show-payloads", "true"),
@@ -66,6 +66,9 @@ final class LocalTwinboxes {
     reportReplaced(folder, own, settings);
     settings.putAll(arguments);
     settings.putAll(backends.settings());
+    settings.put(Edition.STAND_IN, backends.provider.url());
+    String provider = arguments.getOrDefault("provider.url", "").replaceAll("^\\w+://|[:/].*", "");
+    settings.merge(Edition.ALLOWED_HOSTS, provider, (hosts, host) -> hosts + "," + host);
     settings.put("twinbox.routes", String.join(",", routes));
     ConfigurableEnvironment environment = new StandardEnvironment();
     environment

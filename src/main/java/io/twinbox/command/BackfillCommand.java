@@ -42,6 +42,13 @@ final class BackfillCommand implements Runnable {
           "The time range that each query reads, for example 1d (default: the whole range in one query)")
   private String step;
 
+  @Option(
+      names = "--max-events",
+      paramLabel = "NUMBER",
+      description =
+          "The maximum number of new events in the whole range (default: twinbox.produce.max-events with edition 0.9, and otherwise no limit)")
+  private Long maxEvents;
+
   private final ProduceCommand produce;
 
   BackfillCommand(ProduceCommand produce) {
@@ -64,6 +71,11 @@ final class BackfillCommand implements Runnable {
             List.of("--twinbox.produce.from=" + from, "--twinbox.produce.until=" + until));
     if (step != null) {
       settings.add("--twinbox.produce.step=" + step);
+    }
+    if (maxEvents != null) {
+      // The limit is this edition's only rule for a backfill, so the option works in any folder.
+      settings.addAll(
+          List.of("--twinbox.edition=0.9", "--twinbox.produce.max-events=" + maxEvents));
     }
     produce.runWith(settings.toArray(String[]::new));
   }

@@ -99,6 +99,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         Consumer<Finding> warnings = remarks::warn;
         mistakes.addAll(check(folder, tables, warnings));
+        ProjectCheck.sharedKeys(folder, folders).forEach(warnings);
         MisnamedFiles.totalsIn(folder).forEach(warnings);
         boolean canParse = mistakes.isEmpty();
         for (TotalsFiles pair : TotalsFiles.in(folder)) {

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -121,7 +122,7 @@ final class PreviewCommand implements Callable<Integer> {
         csv.save();
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
-      requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"));
+      requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());
     }
     return 0;
   }
@@ -187,7 +188,7 @@ final class PreviewCommand implements Callable<Integer> {
     }
   }
 
-  private void requireWithinLimit(long events, long allowed) {
+  private void requireWithinLimit(long events, long allowed, JdbcTemplate jdbc) {
     Long limit = environment.getProperty(EventLimit.SETTING, Long.class);
     if (from == null && limit != null && events > Math.max(limit, allowed)) {
       throw new IllegalStateException(
@@ -195,6 +196,13 @@ final class PreviewCommand implements Callable<Integer> {
               .formatted(
                   EventLimit.excess(events, limit, allowed),
                   EventLimit.remedy(Shell.program(environment), events, limit)));
+    } else if (from != null && events > 0) {
+      long total = events + EventLimit.queued(jdbc, environment, from.toString(), until.toString());
+      if (total > EventLimit.ofBackfill(environment)) {
+        throw new IllegalStateException(
+            "The backfill would stop, because %s.%nIf they are right, run it with --max-events=%s"
+                .formatted(EventLimit.excess(total, limit, 0), total));
+      }
     }
   }
 }

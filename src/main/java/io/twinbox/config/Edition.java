@@ -14,11 +14,20 @@ import org.springframework.core.env.Environment;
 
 /**
  * The rules that a folder has opted into with twinbox.edition. Since 0.7, a setting that can cost
- * money has no default. A folder of an earlier edition keeps its defaults, and gets notes.
+ * money has no default. Since 0.9, several mistakes that would be silent fail. A folder of an
+ * earlier edition behaves as before, and gets notes.
  */
 public final class Edition {
 
   public static final String SETTING = "twinbox.edition";
+
+  public static final String V0_7 = "0.7";
+  public static final String V0_9 = "0.9";
+
+  /** Only the local run has this setting, which is the address of its stand-in. */
+  public static final String STAND_IN = "local-run.stand-in";
+
+  public static final String ALLOWED_HOSTS = "local-run.allowed-hosts";
 
   /** The one setting that consumers of different services all have. */
   public static final String PROVIDER = "provider.url";
@@ -37,7 +46,31 @@ public final class Edition {
   }
 
   public static boolean isCurrent(Environment settings) {
-    return "0.7".equals(settings.getProperty(SETTING));
+    return includes(settings, V0_7);
+  }
+
+  /** Whether an edition's rules apply. No variable or option lowers a folder's 0.9. */
+  public static boolean includes(Environment settings, String edition) {
+    return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))
+        || TopicSettings.inFiles(settings, SETTING).equals(Optional.of(V0_9));
+  }
+
+  /** Whether a missing setting stops the process. In the local run, nothing costs money. */
+  public static boolean requiresSettings(Environment settings) {
+    return includes(settings, V0_7) && !settings.containsProperty(STAND_IN);
+  }
+
+  /** Says what edition 0.9 would change for the folder's call and its query. */
+  public static Stream<Finding> changes(Environment settings) {
+    Path dir = TopicSettings.folder(settings);
+    return Stream.of(
+            Folders.hasCall(dir) ? "a request with a missing field is not sent" : "",
+            Folders.hasCall(dir) ? "the local run calls nothing outside this machine" : "",
+            Folders.hasQuery(dir) ? "twinbox.produce.max-events also limits a backfill" : "")
+        .filter(change -> !change.isEmpty() && !includes(settings, V0_9))
+        .map(
+            change -> note(settings, "With twinbox.edition=0.9, " + change, "See docs/upgrade.md."))
+        .map(Finding::asNoteInEveryEdition);
   }
 
   /** Reports a query for which nobody has chosen where it starts. */

@@ -109,10 +109,10 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
               "The topic's folder `%s` does not exist".formatted(setting("twinbox.topic-dir")),
               "Set TWINBOX_TOPIC_DIR to a folder such as topics/invoices."));
     }
-    if (Edition.isCurrent(environment) && routeSets.contains("produce")) {
+    if (Edition.requiresSettings(environment) && routeSets.contains("produce")) {
       Edition.missingStart(environment).ifPresent(findings::add);
     }
-    if (Edition.isCurrent(environment) && routeSets.contains("consume")) {
+    if (Edition.requiresSettings(environment) && routeSets.contains("consume")) {
       Edition.missingRepeatCall(environment).ifPresent(findings::add);
     }
     checkDatabase(findings);

@@ -11,11 +11,11 @@ import org.apache.camel.LineNumberAware;
  * @param problem what is wrong, without a full stop
  * @param remedy what to write instead, as a sentence
  * @param isNote whether earlier versions said nothing, so that it fails {@code --strict} only in a
- *     folder of the current edition
- * @param staysNote whether it is newer than that edition, and so never fails
+ *     folder of a newer edition
+ * @param warningSince the first edition in which the note is a warning, or null if it never is
  */
 public record Finding(
-    String file, int line, String problem, String remedy, boolean isNote, boolean staysNote) {
+    String file, int line, String problem, String remedy, boolean isNote, String warningSince) {
 
   public Finding {
     file = UriPath.unescape(file).replaceFirst("^file:", "");
@@ -23,7 +23,7 @@ public record Finding(
   }
 
   public Finding(String file, int line, String problem, String remedy) {
-    this(file, line, problem, remedy, false, false);
+    this(file, line, problem, remedy, false, null);
   }
 
   public Finding(String problem, String remedy) {
@@ -35,11 +35,19 @@ public record Finding(
   }
 
   public Finding asNote() {
-    return new Finding(file, line, problem, remedy, true, false);
+    return asNoteBefore("0.7");
+  }
+
+  public Finding asNoteBefore(String edition) {
+    return new Finding(file, line, problem, remedy, true, edition);
   }
 
   public Finding asNoteInEveryEdition() {
-    return new Finding(file, line, problem, remedy, true, true);
+    return asNoteBefore(null);
+  }
+
+  public boolean staysNote() {
+    return isNote && warningSince == null;
   }
 
   /** The line of an offset. One outside the text is in its first or last line. */

@@ -51,6 +51,12 @@ public final class SqlText {
     return code.toString();
   }
 
+  /** Returns code with a space in place of each pair of brackets and its content. */
+  public static String withoutBrackets(String code) {
+    String outer = code.replaceAll("[(\\[][^()\\[\\]]*[)\\]]", " ");
+    return outer.equals(code) ? code : withoutBrackets(outer);
+  }
+
   /** The text with spaces in place of comments. Positions and lines are those of the text. */
   public String uncommented() {
     return uncommented.toString();

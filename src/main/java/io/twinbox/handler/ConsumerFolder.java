@@ -159,7 +159,7 @@ public final class ConsumerFolder {
             .filter(setting -> environment.getProperty(setting.name(), "").isBlank())
             .map(setting -> setting.missing(environment))
             .toList());
-    if (Edition.isCurrent(environment)) {
+    if (Edition.requiresSettings(environment)) {
       throwIfAny(sharedProvider(environment).stream().toList());
     }
   }

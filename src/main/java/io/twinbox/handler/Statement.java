@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Invisible;
 import io.twinbox.files.SqlText;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.camel.CamelContext;
@@ -61,6 +63,13 @@ public record Statement(
 
   private static final String SETTING_PROBLEM = "`%s` is not replaced by a setting in an SQL file";
   private static final String SETTING_REMEDY = "Write `:#${properties:NAME}`, without quotes.";
+
+  private static final Pattern OUTBOX_PUT = Pattern.compile("(?i)\\boutbox_put\"?\\s*\\(");
+
+  /** The event key is named, or is the fifth argument. */
+  private static final Pattern EVENT_KEY =
+      Pattern.compile(
+          "(?i)([^)]*\\bevent_key\"?\\s*(=>|:=)|([^,)]*,){4}(?!\\s*\\w+\\s*(=>|:=)))(?!\\s*NULL\\b)");
 
   /** The statement of a `sql` step: inline, or in the file that it names. */
   static Statement of(String query, CamelContext camel, LineNumberAware step) throws IOException {
@@ -167,6 +176,19 @@ public record Statement(
         .map(
             use -> at(use.start(), SETTING_PROBLEM.formatted(use.group()), SETTING_REMEDY).asNote())
         .toList();
+  }
+
+  public List<Finding> eventsWithoutKey() {
+    String problem = "this event has no event key, so it can take effect twice after a restore";
+    String remedy = "Pass one that identifies it, such as `event_key => :#order_id || '/shipped'`.";
+    List<Finding> findings = new ArrayList<>();
+    for (Matcher put = OUTBOX_PUT.matcher(text.code()); put.find(); ) {
+      String arguments = SqlText.withoutBrackets(text.code().substring(put.end()));
+      if (!EVENT_KEY.matcher(arguments).lookingAt()) {
+        findings.add(at(put.start(), problem, remedy).asNoteBefore(Edition.V0_9));
+      }
+    }
+    return findings;
   }
 
   List<Finding> checkBrackets(CamelContext camel) {

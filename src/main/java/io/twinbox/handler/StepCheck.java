@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apache.camel.CamelContext;
 import org.apache.camel.LineNumberAware;
 import org.apache.camel.NoSuchLanguageException;
+import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.BeanDefinition;
 import org.apache.camel.model.ChoiceDefinition;
 import org.apache.camel.model.DataFormatDefinition;
@@ -107,17 +108,26 @@ final class StepCheck {
     return Finding.at(step, "`%s` is not part of Twinbox's image".formatted(name), remedy);
   }
 
+  private void checkEndpoint(ProcessorDefinition<?> step, String uri) throws Exception {
+    endpoints.check(step, uri);
+    if (findings.isEmpty()
+        && camel.getEndpoint(uri) instanceof SqlEndpoint sql
+        && !sql.isUseMessageBodyForSql()) {
+      camel.getComponent("sql", CheckedUpdates.class).watch(step, sql, endpoints.warnings());
+    }
+  }
+
   private void checkKind(ProcessorDefinition<?> step) throws Exception {
     if (!STEPS.contains(step.getShortName())) {
       findings.add(refused(step, step.getShortName()));
     } else if (step instanceof ToDefinition to) {
-      endpoints.check(to, to.getEndpointUri());
+      checkEndpoint(to, to.getEndpointUri());
     } else if (step instanceof EnrichDefinition enrich) {
       String uri = Steps.constant(enrich.getExpression());
       if (uri == null) {
         findings.add(refused(step, "toD"));
       } else {
-        endpoints.check(step, uri);
+        checkEndpoint(step, uri);
       }
     } else if (step instanceof ExpressionNode node && node.getExpression() != null) {
       // Camel would find a mistake in it later, and not say in which line.

@@ -80,6 +80,7 @@ public final class TopicCamel {
         .getCamelContextExtension()
         .setRegistry(new DefaultRegistry(new JoinedBeans(camel.getRegistry(), joined)));
     camel.getComponent("jdbc", JdbcComponent.class).setDataSource(joined);
+    camel.getRegistry().bind("sql-component", new CheckedUpdates(settings));
     camel.getComponent("sql", SqlComponent.class).setDataSource(database);
     DataFormatCustomizer json =
         (name, format) -> {
@@ -88,7 +89,7 @@ public final class TopicCamel {
           }
         };
     camel.getRegistry().bind("jacksonSettings", json);
-    HttpSteps.addTo(camel);
+    HttpSteps.addTo(camel, settings);
   }
 
   /** Camel reads a path as a URL, in which a plus means a space. */

@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import io.twinbox.config.ConditionalOnRouteSet;
+import io.twinbox.config.Edition;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
@@ -27,6 +28,7 @@ public class EventLimit {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.produce");
   private static final String TAKE_ALLOWANCE = SqlResources.read("sql/produce/take-allowance.sql");
+  private static final String QUEUED = SqlResources.read("sql/produce/backfill-queued.sql");
 
   private final JdbcTemplate jdbc;
   private final Environment settings;
@@ -40,12 +42,15 @@ public class EventLimit {
 
   @Handler
   public void check(@Variable("run") Map<String, Object> run, @Variable("pages") Pages pages) {
-    boolean isBackfill = run.get("watermark") == null;
-    if (isBackfill) {
-      return;
-    }
     String topic = settings.getRequiredProperty("topic.name");
     String source = settings.getRequiredProperty("twinbox.source");
+    String quoted =
+        source.matches("[\\w./:-]+") ? source : "'" + source.replace("'", "'\\''") + "'";
+    String program = "twinbox --topic=%s --source=%s".formatted(topic, quoted);
+    if (run.get("watermark") == null) {
+      checkBackfill(pages, program);
+      return;
+    }
     long allowed = jdbc.queryForObject(TAKE_ALLOWANCE, Long.class, topic, source);
     Long limit = settings.getProperty(SETTING, Long.class);
     if (limit != null
@@ -59,13 +64,37 @@ public class EventLimit {
     }
     long events = jdbc.execute((Connection session) -> countNewEvents(session, pages));
     if (events > Math.max(limit, allowed)) {
-      String quoted =
-          source.matches("[\\w./:-]+") ? source : "'" + source.replace("'", "'\\''") + "'";
-      String program = "twinbox --topic=%s --source=%s".formatted(topic, quoted);
       throw new IllegalStateException(
           "Nothing was queued, because %s. Look at them with `%s preview`. %s"
               .formatted(excess(events, limit, allowed), program, remedy(program, events, limit)));
     }
+  }
+
+  /** A scheduled run would use up what produce-allow allows, so a backfill has its own option. */
+  private void checkBackfill(Pages pages, String program) {
+    String from = settings.getProperty("twinbox.produce.from");
+    String until = settings.getProperty("twinbox.produce.until");
+    String step = settings.getProperty("twinbox.produce.step", "").replaceAll(".+", " --step=$0");
+    long queued = queued(jdbc, settings, from, until);
+    long room = Math.max(0, ofBackfill(settings) - queued);
+    if (pages.totalRows() > room
+        && jdbc.execute((Connection session) -> countNewEvents(session, pages)) > room) {
+      throw new IllegalStateException(
+          "The backfill has more new events than the %s that %s allows, and has stopped after %s. Look at the others with `%s preview --from=%s --until=%s%s`. If they are right, repeat the backfill with the --max-events that preview prints"
+              .formatted(ofBackfill(settings), SETTING, queued, program, from, until, step));
+    }
+  }
+
+  public static long ofBackfill(Environment settings) {
+    Long limit = settings.getProperty(SETTING, Long.class);
+    return limit != null && Edition.includes(settings, Edition.V0_9) ? limit : Long.MAX_VALUE;
+  }
+
+  /** Returns how many events the earlier steps and attempts of a backfill have queued. */
+  public static long queued(JdbcTemplate jdbc, Environment settings, String from, String until) {
+    String topic = settings.getProperty("topic.name");
+    String source = settings.getProperty("twinbox.source");
+    return jdbc.queryForObject(QUEUED, Long.class, topic, source, from, until);
   }
 
   private long countNewEvents(Connection session, Pages pages) {

@@ -66,7 +66,7 @@ public final class ShopBenchmark extends TwinboxTest {
             .with("TWINBOX_TOPIC_DIR", TOPICS.resolve(folder).toString(), "TOPIC_NAME", names[0])
             .with("TWINBOX_CONSUMER", names[names.length - 1])
             .with("SUBSCRIPTION_NAME", folder.replace('/', '-'))
-            .with("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "local");
+            .with("ORDERS_BILLING_PROVIDER_URL", provider.url(), "PROVIDER_KEY", "local");
     for (int i = 1; i <= replicas; i++) {
       pods.put("%s %d of %s".formatted(routes, i, folder), pod.start());
     }

@@ -104,7 +104,7 @@ class DeployedShopTest {
     TwinboxProcess migrate = processes.remove("orders-migrate");
     assertThat(migrate.exitCode()).as(migrate::output).isZero();
     for (String workload : shop.pods().keySet()) {
-      if (!workload.endsWith("-migrate")) {
+      if (!workload.matches(".*-(migrate|reconcile)")) {
         start(shop, workload).ready();
       }
     }
@@ -148,16 +148,13 @@ class DeployedShopTest {
     for (Map.Entry<String, String> file : shop.files(pod).entrySet()) {
       Files.writeString(topicDir.resolve(file.getKey()), file.getValue());
     }
-    // The tutorial's consumer has a variable of its own, and refuses the one that the shop uses.
-    String own = "ORDERS_BILLING_PROVIDER_URL";
-    String address = shop.files(pod).get("topic.properties").contains(own) ? own : "PROVIDER_URL";
     TwinboxProcess process =
         TwinboxProcess.classes(workload)
             .with(shop.environment(pod))
             .with("TWINBOX_TOPIC_DIR", topicDir.toString())
             .with("SPRING_DATASOURCE_URL", postgres.url("twinbox"))
             .with("PUBSUB_EMULATOR_HOST", pubSub.endpoint())
-            .with(address, provider.url(), "PROVIDER_KEY", "sk_test")
+            .with("ORDERS_BILLING_PROVIDER_URL", provider.url(), "PROVIDER_KEY", "sk_test")
             .with("SPRING_SECURITY_USER_PASSWORD", "secret", "SERVER_ADDRESS", "127.0.0.1")
             .start();
     processes.put(workload, process);

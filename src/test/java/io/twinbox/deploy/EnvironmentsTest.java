@@ -39,7 +39,7 @@ class EnvironmentsTest {
     edit("topics/orders/query.sql", "FROM shop.", "FROM {{source.dataset}}.");
     append("topics/orders/topic.properties", "source.dataset=shop\n" + START);
     // As init wrote it in 0.6.0.
-    edit(LEDGER + "topic.properties", "twinbox.edition=0.7", "");
+    edit(LEDGER + "topic.properties", "twinbox.edition=0.9", "");
     append(LEDGER + "topic.properties", "provider.url=https://provider.invalid\n");
   }
 

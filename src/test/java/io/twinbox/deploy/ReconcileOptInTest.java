@@ -28,18 +28,16 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void aJobIsReportedUntilItHasTotalsRightsAndAnAccount() throws IOException {
-    Files.delete(billing.resolve("charges.totals.expected.sql"));
-    Files.delete(billing.resolve("charges.totals.postgres.sql"));
+  void aJobIsReportedUntilItHasRightsAndAnAccount() throws IOException {
     Files.writeString(billing.resolve("business-grants.sql"), "");
-    ShopCopy.addReconcileJob(deploy);
+    ShopCopy.edit(deploy.resolve("main.tf"), "reconcile = true", "reconcile = false");
     assertThat(check())
         .containsExactly(
             "The nightly reconcile has no permission to read the consumer's tables",
-            "It seems to lack reconcile = true for orders-billing",
-            "The nightly reconcile has no amounts to compare");
+            "It seems to lack reconcile = true for orders-billing");
 
-    ShopCopy.addReconcileAccount(deploy);
+    ShopCopy.edit(deploy.resolve("main.tf"), "reconcile = false", "reconcile = true");
+    ShopCopy.addReconcileDatasets(deploy);
     Files.writeString(billing.resolve("paid.totals.bigquery.sql"), "WHERE paid_at >= @since");
     Files.createFile(billing.resolve("paid.totals.postgres.sql"));
     Files.writeString(
@@ -52,9 +50,6 @@ class ReconcileOptInTest {
 
   @Test
   void onlyAPairThatReadsBigQueryNeedsDatasets() throws IOException {
-    ShopCopy.addReconcileJob(deploy);
-    ShopCopy.edit(
-        deploy.resolve("main.tf"), "orders-billing   = {", "orders-billing = { reconcile = true,");
     assertThat(check()).isEmpty();
 
     Files.createFile(billing.resolve("paid.totals.bigquery.sql"));
@@ -77,8 +72,14 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void anAccountWithoutAJobIsReported() throws IOException {
-    ShopCopy.addReconcileAccount(deploy);
+  void totalsAndAnAccountWithoutAJobAreReported() throws IOException {
+    ShopCopy.edit(billing.resolve("kustomization.yaml"), "components/reconcile", "components/keda");
+    assertThat(check()).contains("This consumer has totals, but no job compares them");
+
+    Files.writeString(
+        billing.resolve("topic.properties"),
+        "twinbox.reconcile.scheduled=true\n",
+        StandardOpenOption.APPEND);
 
     assertThat(check()).singleElement().asString().startsWith("No job here runs reconcile");
   }

@@ -21,20 +21,9 @@ final class ShopCopy {
     return folder.resolve("examples/shop/deploy");
   }
 
-  /** Gives the consumer orders-billing the component of the nightly reconcile. */
-  static void addReconcileJob(Path deploy) throws IOException {
-    edit(
-        deploy.resolve("../topics/orders/billing/kustomization.yaml"),
-        "components:\n",
-        "components:\n  - ../../../../../k8s/components/reconcile\n");
-  }
-
-  /** Gives it the account. */
-  static void addReconcileAccount(Path deploy) throws IOException {
-    edit(
-        deploy.resolve("main.tf"),
-        "orders-billing   = {",
-        "orders-billing = { reconcile_datasets = [\"shop\"],");
+  /** Lets the nightly reconcile of orders-billing read BigQuery. */
+  static void addReconcileDatasets(Path deploy) throws IOException {
+    edit(deploy.resolve("main.tf"), "reconcile = true", "reconcile_datasets = [\"shop\"]");
   }
 
   static void edit(Path file, String from, String to) throws IOException {

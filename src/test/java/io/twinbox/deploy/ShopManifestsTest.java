@@ -35,7 +35,7 @@ class ShopManifestsTest {
             """
             orders-billing-consume orders-billing-maintain orders-dispatch orders-maintain \
             orders-warehouse-consume orders-warehouse-maintain stock-dispatch stock-maintain \
-            stock-purchasing-consume stock-purchasing-maintain orders-migrate""");
+            stock-purchasing-consume stock-purchasing-maintain orders-billing-reconcile orders-migrate""");
     assertThat(shop.ofKind("Deployment|PodMonitoring").map(m -> m.at("/spec/selector")))
         .doesNotHaveDuplicates();
     JsonNode billing = shop.pods().get("orders-billing-consume");
@@ -85,12 +85,12 @@ class ShopManifestsTest {
   }
 
   @Test
-  void twoLinesStopEverythingButMaintain(@TempDir Path folder) throws IOException {
+  void twoLinesStopEverythingButMaintainAndReconcile(@TempDir Path folder) throws IOException {
     assertThat(stoppedBy(folder, "consume", "dispatch"))
         .containsExactlyInAnyOrderElementsOf(
             shop.ofKind("Deployment|ScaledObject|CronJob")
                 .map(ShopManifestsTest::kindAndName)
-                .filter(name -> !name.endsWith("-maintain"))
+                .filter(name -> !name.matches(".*-(maintain|reconcile)"))
                 .toList());
   }
 
@@ -119,8 +119,7 @@ class ShopManifestsTest {
   void terraformCreatesAndBindsWhatThePodsUseAndNothingElse(@TempDir Path folder)
       throws IOException {
     Path deploy = ShopCopy.in(folder);
-    ShopCopy.addReconcileJob(deploy);
-    ShopCopy.addReconcileAccount(deploy);
+    ShopCopy.addReconcileDatasets(deploy);
     Plan plan = Plan.of(deploy);
     Rendered shop = Rendered.from(deploy);
     assertThat(deploy.resolve("environment.properties")).hasContent(plan.output("environment"));

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.camel.ProducerTemplate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -223,7 +224,39 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aBackfillHasNoLimitAndLeavesWhatWasAllowedToTheNextRun() {
+  void aBackfillStopsAtItsTotalHoweverOftenItIsStarted() {
+    set("twinbox.edition", "0.9");
+    set("twinbox.produce.max-events", 5);
+    set("twinbox.produce.from", AT);
+    set("twinbox.produce.until", "2026-03-01T10:00:12Z");
+    set("twinbox.produce.step", "4s");
+    rows(12);
+    Runnable backfill =
+        () -> twinbox.getBean(ProducerTemplate.class).sendBody("direct:produce-backfill", null);
+    String range = "--from=%s --until=2026-03-01T10:00:12Z --step=4s".formatted(AT);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(backfill::run).rootCause().hasMessageContaining("preview " + range);
+      assertThat(queued()).hasSize(4);
+    }
+    assertThat(twinbox("preview " + range)).isOne();
+    assertThat(err.toString()).contains("--max-events=12");
+
+    set("twinbox.produce.max-events", 12);
+    backfill.run();
+    assertThat(queued()).hasSize(12);
+
+    // A backfill that was complete counts from zero.
+    set("twinbox.produce.max-events", 1);
+    row("late", "late", AT);
+    backfill.run();
+    assertThat(queued()).hasSize(13);
+    assertThat(count("twinbox_audit WHERE action = 'backfill' AND reason LIKE '%10:00:12Z'"))
+        .isEqualTo(4);
+  }
+
+  @Test
+  @Tag("slow")
+  void anOlderEditionsBackfillHasNoLimitAndLeavesWhatWasAllowedToTheNextRun() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     twinbox("produce-allow --events=2 --reason=test --yes");

@@ -1,6 +1,7 @@
 package io.twinbox.dev.deploy;
 
 import io.twinbox.command.reconcile.TotalsFiles;
+import io.twinbox.config.Edition;
 import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
@@ -94,6 +95,15 @@ public final class DeploymentCheck {
             });
     if (reconciles()) {
       checkReconcile(warnings);
+    } else if (!Folders.totals(folder).isEmpty()
+        && environments().stream().noneMatch(Environment::hasCloudRun)
+        && !Edition.isSet(TopicSettings.read(folder, Map.of()), "twinbox.reconcile.scheduled")) {
+      warnings.accept(
+          finding(
+                  folder.resolve(OVERLAY),
+                  "This consumer has totals, but no job compares them",
+                  "Add components/reconcile (docs/deploy.md#reconcile-every-night). If serve or your own job runs reconcile, set twinbox.reconcile.scheduled=true.")
+              .asNoteBefore(Edition.V0_9));
     }
     Path settings = folder.resolve("topic.properties");
     if (overlay.contains("components/scale-")

@@ -57,7 +57,7 @@ public record Destination(Path folder, String setting, String value) {
     boolean isProvider = setting.equals(Edition.PROVIDER);
     return variable().equals(SettingNames.variable(setting))
         && (isProvider || value.contains("://"))
-        && (isProvider && Edition.isCurrent(TopicSettings.read(folder, Map.of()))
+        && (isProvider && Edition.includes(TopicSettings.read(folder, Map.of()), Edition.V0_7)
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 

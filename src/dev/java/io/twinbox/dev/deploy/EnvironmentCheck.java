@@ -157,7 +157,8 @@ public final class EnvironmentCheck {
       }
       Finding finding = needsOwnVariable(used, one, value != null);
       boolean passedBefore = isAlone || !isReplaced && value != null && !value.isEmpty();
-      boolean isCurrent = Edition.isCurrent(TopicSettings.read(used.folder(), Map.of()));
+      boolean isCurrent =
+          Edition.includes(TopicSettings.read(used.folder(), Map.of()), Edition.V0_7);
       warnings.add(passedBefore && !isCurrent ? finding.asNote() : finding);
     }
   }

@@ -108,7 +108,10 @@ public record Templates(
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    String edition = settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=0.7\n";
+    // Edition 0.9 would change how a handler in this folder behaves.
+    String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_9;
+    String edition =
+        settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=" + version + "\n";
     Files.writeString(file, settings + edition + read("query.properties"));
     changed(file);
   }

@@ -54,12 +54,14 @@ public final class FolderCheck {
     findings.addAll(BindingCheck.check(settings));
     Edition.missingStart(settings).ifPresent(warnings);
     Edition.missingRepeatCall(settings).ifPresent(warnings);
+    Edition.changes(settings).forEach(warnings);
     List<Path> used = new ArrayList<>();
     Consumer<ConsumerFolder> guarded =
         folder -> {
           warningsOfCall(folder).forEach(warnings);
           folder.sharedProvider(settings).ifPresent(warnings);
           folder.statements().forEach(statements);
+          folder.statements().forEach(statement -> statement.eventsWithoutKey().forEach(warnings));
         };
     findings.addAll(TopicCheck.check(topicDir, database, warnings, used::addAll, guarded));
     findings.addAll(checkQuery(topicDir.resolve("query.sql"), settings, warnings));

@@ -1,18 +1,28 @@
 package io.twinbox.command.check;
 
+import io.twinbox.config.Edition;
 import io.twinbox.config.PropertiesFileCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.util.PropertyPlaceholderHelper;
 
 /** Finds settings that conflict with those of another folder in the project. */
 public final class ProjectCheck {
+
+  private static final Pattern SUFFIX =
+      Pattern.compile("(?i)headers?\\.Idempotency-Key}([\\w/:.-]+\\$?|\\$)");
+  private static final Pattern SERVICE =
+      Pattern.compile("\\b(?:to|uri): *['\"]?(https?://[\\w.:-]+)");
 
   private ProjectCheck() {}
 
@@ -68,6 +78,34 @@ public final class ProjectCheck {
       }
     }
     return findings;
+  }
+
+  /** Finds other consumers of the topic that send the same idempotency key to the same service. */
+  public static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {
+    List<String> own = keys(dir).toList();
+    String problem = " sends the same idempotency key, so the service may skip one of the requests";
+    String remedy =
+        "Give the newer consumer its own suffix: `${header.Idempotency-Key}/NAME`. If it is in production, follow docs/call-an-external-service.md#change-a-call-that-is-live.";
+    return folders.stream()
+        .filter(
+            other -> !own.isEmpty() && !other.equals(dir) && keys(other).anyMatch(own::contains))
+        .map(other -> new Finding(dir + "/call.camel.yaml", 1, other + problem, remedy))
+        .map(finding -> finding.asNoteBefore(Edition.V0_9));
+  }
+
+  /** Returns the topic, service and suffix of each key, unless the suffix is computed. */
+  private static Stream<String> keys(Path dir) {
+    String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";
+    if (topic.isEmpty() || setting(dir, "twinbox.consume.repeat-call").matches("0\\D*")) {
+      return Stream.empty();
+    }
+    String text = TopicFile.beginning(dir.resolve("call.camel.yaml")).replaceAll("\\s#.*", "");
+    var settings = new PropertyPlaceholderHelper("{{", "}}");
+    String call = settings.replacePlaceholders(text, name -> setting(dir, name));
+    List<String> suffixes = SUFFIX.matcher(call).results().map(key -> key.group(1)).toList();
+    return (suffixes.isEmpty() ? Stream.of("") : suffixes.stream())
+        .filter(suffix -> !suffix.endsWith("$"))
+        .flatMap(suffix -> SERVICE.matcher(call).results().map(to -> topic + to.group(1) + suffix));
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.twinbox.command.check;
 
+import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.camel.model.ChoiceDefinition;
 import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.ProcessorDefinition;
@@ -20,23 +22,39 @@ final class UnconditionalCall {
   private static final Set<String> CONDITIONS = Set.of("choice", "filter", "validate");
   private static final Set<String> END_EARLY = Set.of("stop", "throwException");
 
+  /** Matches a value in a condition, or a whole condition in another language than simple. */
+  private static final Pattern TESTED = Pattern.compile("\\$\\{[^{}]*}( != (null|''))?|^[^{]+$");
+
   private UnconditionalCall() {}
 
   static Optional<Finding> find(RouteDefinition handler, List<RouteDefinition> call) {
-    if (has(Steps.of(call), CONDITIONS)) {
+    List<ProcessorDefinition<?>> steps = Steps.of(call);
+    if (has(steps, Set.of("choice", "filter"))) {
       return Optional.empty();
     }
     return handler.getOutputs().stream()
         .filter(step -> !KEEP_EVENT.contains(step.getShortName()))
         .findFirst()
         .filter(UnconditionalCall::leavesOutEvents)
+        .filter(step -> steps.stream().noneMatch(other -> validatesTheSame(other, step)))
         .map(
             step ->
                 Finding.at(
                         step,
                         "the handler skips or rejects some events here, but by then call.camel.yaml has already made the call for them",
                         "Begin the call with the same condition.")
-                    .asNote());
+                    .asNoteBefore(has(steps, CONDITIONS) ? Edition.V0_9 : Edition.V0_7));
+  }
+
+  /** A test for a missing value counts only if the handler has the same test. */
+  private static boolean validatesTheSame(
+      ProcessorDefinition<?> ofCall, ProcessorDefinition<?> ofHandler) {
+    String conditions = Steps.expressions(ofHandler).stream().map(Steps::text).toList().toString();
+    return ofCall.getShortName().equals("validate")
+        && TESTED
+            .matcher(Steps.text((ExpressionNode) ofCall))
+            .results()
+            .anyMatch(value -> conditions.contains(value.group()));
   }
 
   private static boolean leavesOutEvents(ProcessorDefinition<?> step) {

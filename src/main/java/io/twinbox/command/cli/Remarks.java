@@ -5,6 +5,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import java.nio.file.Path;
 import java.util.Map;
+import org.springframework.core.env.Environment;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -19,23 +20,25 @@ public final class Remarks {
   private boolean strict;
 
   private int warnings;
-  private boolean notesAreWarnings;
+  private Environment settings;
 
   /** Applies the edition of a folder to what is reported from now on. */
   public void about(Path folder) {
-    notesAreWarnings = Edition.isCurrent(TopicSettings.read(folder, Map.of()));
+    settings = TopicSettings.read(folder, Map.of());
   }
 
   /** Ends the remarks about one folder. */
   public void aboutProject() {
-    notesAreWarnings = false;
+    settings = null;
   }
 
   /** Reports a probable mistake, which earlier versions let pass. */
   public void warn(Object warning) {
     if (warning instanceof Finding finding
         && finding.isNote()
-        && (!notesAreWarnings || finding.staysNote())) {
+        && (settings == null
+            || finding.staysNote()
+            || !Edition.includes(settings, finding.warningSince()))) {
       note(finding);
       return;
     }

@@ -1,19 +1,23 @@
 package io.twinbox.handler.request;
 
+import io.twinbox.config.Edition;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.WatchedStep.Watcher;
+import io.twinbox.handler.template.Texts;
 import java.util.List;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
 import org.apache.camel.component.http.HttpComponent;
 import org.apache.camel.model.EnrichDefinition;
+import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.support.EndpointHelper;
+import org.springframework.core.env.Environment;
 
 /** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
 public final class HttpSteps {
@@ -22,9 +26,12 @@ public final class HttpSteps {
 
   private HttpSteps() {}
 
-  public static void addTo(CamelContext camel) {
-    camel.getRegistry().bind("http-component", http());
-    camel.getRegistry().bind("https-component", http());
+  public static void addTo(CamelContext camel, Environment settings) {
+    if (Edition.includes(settings, Edition.V0_9)) {
+      camel.getCamelContextExtension().addInterceptStrategy(requiredFields());
+    }
+    camel.getRegistry().bind("http-component", http(settings));
+    camel.getRegistry().bind("https-component", http(settings));
     camel.getCamelContextExtension().addInterceptStrategy(callRequests());
     camel.getCamelContextExtension().setHeadersMapFactory(new GuardedHeaders());
   }
@@ -35,8 +42,8 @@ public final class HttpSteps {
   }
 
   /** By default a request could hang for minutes, and be retried without being counted. */
-  private static HttpComponent http() {
-    HttpComponent http = new WatchedClient();
+  private static HttpComponent http(Environment settings) {
+    HttpComponent http = new WatchedClient(settings);
     http.setConnectTimeout(5_000);
     http.setResponseTimeout(20_000);
     http.setSoTimeout(20_000);
@@ -59,6 +66,15 @@ public final class HttpSteps {
       Watcher watcher = watcher(camel, step);
       return watcher == null ? target : new WatchedStep(target, onlyInCalls(watcher));
     };
+  }
+
+  /** Only steps that set a value are watched, so a condition or a log may read a missing field. */
+  private static InterceptStrategy requiredFields() {
+    return (camel, node, target, next) ->
+        node instanceof ProcessorDefinition<?> step
+                && !(Steps.assignments(step).isEmpty() && Steps.body(step).isEmpty())
+            ? new WatchedStep(target, onlyInCalls(exchange -> Texts.of(exchange).requireFields()))
+            : target;
   }
 
   private static Watcher onlyInCalls(Watcher watcher) {

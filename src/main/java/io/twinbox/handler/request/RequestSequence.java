@@ -162,6 +162,13 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
+    String missing = Texts.of(exchange).missingField();
+    if (missing != null) {
+      throw abort(
+          new IllegalArgumentException(
+              "The request was not sent, because the field %1$s is missing. Correct its name, or write ${optional(%1$s)} if it may be missing"
+                  .formatted(missing)));
+    }
     throttle.awaitSlot();
     hasRequested = true;
     return new Request(exchange, options);

@@ -1,9 +1,11 @@
 package io.twinbox.handler.request;
 
 import com.google.common.collect.Maps;
+import io.twinbox.config.Edition;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.SettingNames;
 import io.twinbox.errors.StartupException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -18,9 +20,13 @@ import org.apache.camel.component.http.HttpClientConfigurer;
 import org.apache.camel.component.http.HttpComponent;
 import org.apache.camel.spi.annotations.Component;
 import org.apache.camel.support.jsse.SSLContextParameters;
+import org.apache.hc.client5.http.HttpRoute;
+import org.apache.hc.client5.http.classic.ExecChain.Scope;
 import org.apache.hc.client5.http.impl.ChainElement;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
+import org.apache.hc.core5.http.HttpHost;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.Environment;
 
 /**
  * Camel's HTTP component, with observed requests, a {@link SharedToken} and three further options.
@@ -29,13 +35,29 @@ import org.springframework.boot.ssl.SslBundles;
 final class WatchedClient extends HttpComponent {
 
   private static final String CACHES = "oauth2CacheTokens";
+  private static final String LOOPBACK = "(?i)localhost|127(\\.\\d{1,3}){3}|\\[?::1]?";
 
   /** Steps with the same OAuth2 options have the same one. */
   private final Map<Map<String, Object>, SharedToken> tokens = new ConcurrentHashMap<>();
 
+  /** Where the local run sends the requests that would leave this machine, or null. */
+  private final String standIn;
+
+  private final List<String> allowedHosts;
+
+  WatchedClient(Environment settings) {
+    standIn =
+        Edition.includes(settings, Edition.V0_9) ? settings.getProperty(Edition.STAND_IN) : null;
+    allowedHosts = List.of(settings.getProperty(Edition.ALLOWED_HOSTS, "").split(","));
+  }
+
   @Override
   protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
       throws Exception {
+    if (standIn != null) {
+      // A route's own client would bypass the stand-in.
+      parameters.keySet().removeIf(name -> name.matches("(?i)http-?Client|client-?Builder"));
+    }
     // Camel would send an option that it does not know as part of the query.
     if (parameters.remove(RequestOptions.FINAL) != null) {
       var unused = RequestOptions.of(uri);
@@ -115,9 +137,27 @@ final class WatchedClient extends HttpComponent {
             (request, scope, chain) ->
                 ObservedRequest.CURRENT.get().execute(request, scope, chain, token, audience))
         .addExecInterceptorBefore(
+            ChainElement.PROTOCOL.name(),
+            "stand-in",
+            (request, scope, chain) -> chain.proceed(request, divert(scope)))
+        .addExecInterceptorBefore(
             ChainElement.CONNECT.name(), "connecting", ObservedRequest.connecting(true))
         .addExecInterceptorAfter(
             ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
+  }
+
+  /** No name is looked up, because the lookup itself would leave this machine. */
+  private Scope divert(Scope scope) {
+    String host = scope.route.getTargetHost().getHostName();
+    if (standIn == null
+        || allowedHosts.contains(host)
+        || (host.matches(LOOPBACK)
+            && scope.route.getHopTarget(0).getHostName().matches(LOOPBACK))) {
+      return scope;
+    }
+    HttpRoute route = new HttpRoute(HttpHost.create(URI.create(standIn)));
+    return new Scope(
+        scope.exchangeId, route, scope.originalRequest, scope.execRuntime, scope.clientContext);
   }
 
   private SharedToken token(Map<String, Object> parameters) {

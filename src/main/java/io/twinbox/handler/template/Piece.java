@@ -60,7 +60,7 @@ sealed interface Piece {
     /** A variable that collects items starts empty, and must not hide how they begin. */
     @Override
     public String outline() {
-      return text.isEmpty() && !source.startsWith("${body") ? "" : "_";
+      return text.isEmpty() && !source.replace("${optional(", "").startsWith("${body") ? "" : "_";
     }
   }
 

@@ -15,15 +15,15 @@ import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.util.StringQuoteHelper;
 
 /**
- * Adds {@code minorUnits} and {@code html} to the simple language, and lets {@code map} and {@code
- * list} nest.
+ * Adds {@code minorUnits}, {@code html} and {@code optional} to the simple language, and lets
+ * {@code map} and {@code list} nest.
  *
  * <p>Camel splits arguments at every comma, also in a nested function, and gives a custom function
  * only one argument. Its parser looks into its cache first, so this is that cache.
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
-  private static final String NAMES = "(map|list|minorUnits|html)\\(";
+  private static final String NAMES = "(map|list|minorUnits|html|optional)\\(";
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
@@ -78,6 +78,9 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
         }
       };
     }
+    if (name.equals("optional")) {
+      return optional(String.join(",", arguments));
+    }
     if (name.equals("map")) {
       if (arguments.length % 2 != 0) {
         throw new IllegalArgumentException("`map` needs a value for each name");
@@ -90,6 +93,17 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
           "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
     }
     return new MinorUnits(argument(arguments[0]), argument(arguments[1]));
+  }
+
+  private Expression optional(String text) {
+    Field field = Field.of(camel, text);
+    if (field == null) {
+      throw new IllegalArgumentException("`optional` needs a field: ${optional(${body[note]})}");
+    }
+    Expression value = argument(text);
+    return Texts.wrap(
+        value,
+        exchange -> field.isMissing(exchange) ? null : value.evaluate(exchange, Object.class));
   }
 
   private Expression argument(String text) {

@@ -36,7 +36,8 @@ public final class Template extends ExpressionAdapter {
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
 
-  private record Node(String source, Expression expression, boolean isLiteral, boolean isSetting) {}
+  private record Node(
+      String source, Expression expression, boolean isLiteral, boolean isSetting, Field field) {}
 
   private final Expression outsideCalls;
   private final Supplier<Parser> parsed;
@@ -86,6 +87,7 @@ public final class Template extends ExpressionAdapter {
   }
 
   private static Object value(Node node, Exchange exchange) {
+    Texts.of(exchange).noteIfMissing(node.field, exchange);
     Object value = node.expression.evaluate(exchange, Object.class);
     if (value instanceof String text
         && VARIABLE.matcher(node.source).lookingAt()
@@ -137,7 +139,11 @@ public final class Template extends ExpressionAdapter {
         String source = node.toString();
         parts.add(
             new Node(
-                source, part, node instanceof LiteralNode, SETTING.matcher(source).lookingAt()));
+                source,
+                part,
+                node instanceof LiteralNode,
+                SETTING.matcher(source).lookingAt(),
+                Field.of(camelContext, source)));
       }
       return ExpressionBuilder.constantExpression("");
     }

@@ -34,6 +34,8 @@ public final class Texts {
 
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
   private boolean buildsKey;
+  private boolean requiresFields;
+  private String missingField;
 
   private Texts() {}
 
@@ -87,7 +89,7 @@ public final class Texts {
         });
   }
 
-  private static Expression wrap(Expression original, Function<Exchange, Object> evaluation) {
+  static Expression wrap(Expression original, Function<Exchange, Object> evaluation) {
     return new ExpressionAdapter() {
       @Override
       public void init(CamelContext camel) {
@@ -109,6 +111,23 @@ public final class Texts {
   /** Returns null for anything that no template has made. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
+  }
+
+  /** Notes missing fields until the returned action is run. */
+  public Runnable requireFields() {
+    requiresFields = true;
+    return () -> requiresFields = false;
+  }
+
+  void noteIfMissing(Field field, Exchange exchange) {
+    if (requiresFields && missingField == null && field != null && field.isMissing(exchange)) {
+      missingField = field.source();
+    }
+  }
+
+  /** Returns the function that has read the first missing field, or null. */
+  public String missingField() {
+    return missingField;
   }
 
   boolean buildsKey() {

@@ -1,0 +1,10 @@
+-- Returns how many events a backfill has queued since it was last complete. Attempts that failed count too.
+WITH run AS (
+  SELECT r.started_at, r.rows_queued, r.until = w.until AND r.finished_at IS NOT NULL AND r.error IS NULL AS completed
+  FROM produce_watermark AS w
+  JOIN produce_run AS r USING (topic_name, source, backfill)
+  WHERE topic_name = ? AND source = ? AND w.beginning = CAST(? AS timestamptz) AND w.until = CAST(? AS timestamptz)
+)
+SELECT coalesce(sum(rows_queued), 0)
+FROM run
+WHERE started_at > ALL (SELECT started_at FROM run WHERE completed)

@@ -1,0 +1,51 @@
+package io.twinbox.handler.template;
+
+import com.google.common.collect.Iterables;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.apache.camel.Exchange;
+import org.apache.camel.Expression;
+
+/** A function that reads a field, such as <code>${body[lines][0][sku]}</code>. */
+record Field(String source, Expression root, List<String> keys) {
+
+  /** A field that is followed by {@code ?:} has a default. */
+  private static final Pattern PATH =
+      Pattern.compile(
+          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??\\[[^\\]$]+])+)[^{}]*}(?!.* \\?: )");
+
+  private static final Pattern KEY = Pattern.compile("\\[['\"]?(.*?)['\"]?]");
+
+  /** Returns null for any other function. */
+  static Field of(CamelContext camel, String function) {
+    Matcher path = PATH.matcher(function);
+    if (!path.lookingAt()) {
+      return null;
+    }
+    Expression root = camel.resolveLanguage("simple").createExpression("${" + path.group(1) + "}");
+    root.init(camel);
+    return new Field(
+        path.group(), root, KEY.matcher(path.group(2)).results().map(key -> key.group(1)).toList());
+  }
+
+  /** An explicit null is a value. Camel itself reports an index that is out of range. */
+  boolean isMissing(Exchange exchange) {
+    Object value = root.evaluate(exchange, Object.class);
+    for (String key : keys) {
+      if (value instanceof Map<?, ?> fields) {
+        if (!fields.containsKey(key)) {
+          return true;
+        }
+        value = fields.get(key);
+      } else if (value instanceof List<?> items && key.matches("\\d{1,9}")) {
+        value = Iterables.get(items, Integer.parseInt(key), null);
+      } else {
+        return false;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,190 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.local.provider.LocalProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What edition 0.9 refuses in a pod, in test and in check. */
+@Tag("slow")
+class SilentMistakesTest extends CommandTestBase {
+
+  private static final String EDITION = "twinbox.edition=0.9\n";
+  private static final String REFUND =
+      """
+      {unmarshal: {json: {}}}, {setBody: {simple: '${map(total, ${body[totl]})}'}}, {to: '{{provider.url}}/refunds'}""";
+
+  @AutoClose private final LocalProvider provider = new LocalProvider(0);
+
+  private void properties(String folder, String lines) throws IOException {
+    Files.createDirectories(topicDir.resolve(folder));
+    topicFile(
+        folder + "topic.properties",
+        "topic.name=orders\ntwinbox.consume.repeat-call=23h\nprovider.url=%s\n%s"
+            .formatted(provider.url(), lines));
+  }
+
+  private void route(String folder, String name, String steps) throws IOException {
+    topicFile(
+        folder + name + ".camel.yaml",
+        "- from: {uri: 'direct:%s', steps: [%s]}".formatted(name, steps));
+  }
+
+  private void deploy() {
+    List.copyOf(running()).forEach(this::stop);
+    start("consume", "twinbox.edition=0.7", "twinbox.consume.max-attempts=1");
+  }
+
+  private void awaitDeadLetter() {
+    eventually().until(() -> count("inbox_message WHERE state = 'dead' AND NOT replay") == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void anUpdateWithoutItsRowIsAppliedOnceAfterAReplay(int batchSize) throws IOException {
+    properties("", EDITION + "twinbox.consume.batch-size=" + batchSize);
+    jdbc.execute("CREATE TABLE stock AS SELECT generate_series(1, 29) AS id, 0 AS n");
+    route(
+        "",
+        "handle",
+        "to: 'sql:file:{{twinbox.topic-dir}}/post.sql', unmarshal: {json: {}}, to: 'sql:UPDATE stock SET n = n - 1 WHERE id = :#id'");
+    createTopicAndSubscription();
+    for (int id = 0; id < 30; id++) {
+      publish("{\"id\": %d}".formatted(id), Map.of("outbox_id", "event-" + id));
+    }
+    deploy();
+    awaitDeadLetter();
+    eventually().until(() -> count("effect") == 29);
+    assertThat(rows("failures", "error").get(0))
+        .contains("handle.camel.yaml:1", "allowNoRows=true");
+
+    jdbc.execute("INSERT INTO stock VALUES (0, 0)");
+    repair("inbox-replay --consumer=ledger");
+
+    eventually().until(() -> count("stock WHERE n = -1") == 30);
+    assertThat(effects()).hasSize(30);
+  }
+
+  @Test
+  void aRequestWithAMisspeltFieldIsSentOnceAfterTheFix() throws IOException {
+    replayAfterFixing(REFUND);
+
+    eventually().until(() -> count("effect") == 1);
+    assertThat(provider.requests())
+        .extracting(LocalProvider.Request::body)
+        .containsExactly("{\"total\":5}");
+  }
+
+  @Test
+  void aCallWhoseEarlierRequestHasSucceededNeedsAnAnswer() throws IOException {
+    replayAfterFixing(
+        "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
+    awaitDeadLetter();
+    assertThat(rows("failures", "repairs").get(0))
+        .contains("call-answer")
+        .doesNotContain("call-never-made");
+
+    repair("call-answer --consumer=ledger --ids=a --answer={}");
+
+    eventually().until(() -> count("effect") == 1);
+    assertThat(provider.requests())
+        .extracting(LocalProvider.Request::path)
+        .containsExactly("/charges");
+  }
+
+  private void replayAfterFixing(String call) throws IOException {
+    properties("", EDITION + "twinbox.consume.batch-size=100");
+    route("", "call", call);
+    createTopicAndSubscription();
+    publish("{\"total\": 5}", Map.of("outbox_id", "a"));
+    deploy();
+    awaitDeadLetter();
+    assertThat(rows("failures", "error").get(0)).contains("${body[totl]} is missing");
+    route("", "call", call.replace("totl", "total"));
+    deploy();
+    repair("inbox-replay --consumer=ledger");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
+        "call | " + REFUND + " | The request was not sent"
+      })
+  void aTestFailsOnlyInTheNewEditionAndCheckAnnouncesThat(String route, String steps, String error)
+      throws IOException {
+    route("", route, steps);
+    topicFile(
+        "a.test.yaml",
+        "- {name: It works, events: [payload: {total: 5}], expect: {pubsub_outbox_done: []}}");
+    properties("", "twinbox.edition=0.7");
+    assertThat(run("test")).as("%s%s", out, err).isZero();
+    assertThat(run("check", "--strict")).as("%s", out).isZero();
+    assertThat(out.toString()).containsPattern("note: .*twinbox.edition=0.9");
+
+    properties("", EDITION);
+    assertThat(run("test")).isOne();
+    assertThat(out.toString()).contains(error);
+  }
+
+  @Test
+  void anEventWithoutAKeyIsFound() throws IOException {
+    topicFile(
+        "post.sql",
+        """
+        SELECT outbox_put('a', jsonb_build_object('a', 1, 'event_key', 2, 'c', 3)),
+               outbox_put('a', '{}', '{}', 'order', source => 'b'),
+               outbox_put('a', '{}', event_key => NULL),
+               outbox_put('a', '{}', '{}', NULL, 'key'),
+               outbox_put('a', to_jsonb(1), event_key => :#${body[id]})
+        """);
+    assertThat(warningsOfNewEdition(""))
+        .contains("post.sql:1", "post.sql:2", "post.sql:3", "It found 3");
+  }
+
+  @Test
+  void aTestForAMissingValueIsNoConditionOnTheType() throws IOException {
+    String ofType = "validate: {simple: \"${header.type} == 'placed'\"}";
+    route("", "handle", ofType);
+    route("", "call", "validate: {simple: '${header.type} != null'}, " + REFUND);
+    assertThat(warningsOfNewEdition("")).contains("Begin the call with the same condition");
+
+    route("", "call", ofType + ", " + REFUND);
+    assertThat(run("check", "--strict")).as("%s", out).isZero();
+  }
+
+  @Test
+  void twoConsumersWithOneIdempotencyKeyAreFound() throws IOException {
+    for (String folder : List.of("a/", "b/")) {
+      properties(folder, "");
+      route(folder, "handle", "log: applied");
+      route(folder, "call", "to: '{{provider.url}}/%s'".formatted(folder));
+    }
+    assertThat(warningsOfNewEdition("a/")).contains("b sends the same idempotency key");
+
+    route(
+        "a/",
+        "call",
+        "setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}/a'}, " + REFUND);
+    assertThat(run("check", "--strict")).as("%s", out).isZero();
+  }
+
+  private String warningsOfNewEdition(String folder) throws IOException {
+    properties(folder, "twinbox.edition=0.7");
+    assertThat(run("check", "--strict")).as("%s", out).isZero();
+    properties(folder, EDITION);
+    assertThat(run("check", "--strict")).as("%s", out).isOne();
+    return out.toString();
+  }
+}
