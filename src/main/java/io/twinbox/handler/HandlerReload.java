@@ -56,7 +56,7 @@ class HandlerReload implements CamelContextConfiguration, AutoCloseable {
   private List<Finding> findings = List.of();
   private long polls;
 
-  /** It is open while an edit is not in use. The operation overview finds it by its name. */
+  /** This session is open while an edit cannot be loaded. overview.sql finds it by its name. */
   private Connection marker;
 
   HandlerReload(

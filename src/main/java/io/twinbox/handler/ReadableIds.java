@@ -20,6 +20,7 @@ final class ReadableIds {
   static void assign(CamelContext camel, List<RouteDefinition> routes, boolean nameRoutes) {
     ReadableIds ids = new ReadableIds();
     routes.forEach(ids::reserve);
+    routes.forEach(route -> ids.reserve(route.getInput()));
     if (nameRoutes) {
       // Further routes keep the prefix, so that they cannot get one of Twinbox's own ids.
       routes.forEach(

@@ -138,18 +138,18 @@ public final class NamedFolders {
 
   /** Returns the option for the only folder below this one that has the operation, if any has. */
   public Optional<Selection> ownerOf(String operation, Path top) {
-    List<Selection> owners =
+    List<Path> owners =
         folders.stream()
             .map(Named::dir)
             .filter(dir -> Folders.absolute(dir).startsWith(Folders.absolute(top)))
             .filter(dir -> Files.exists(dir.resolve(operation + ".operation.sql")))
-            .flatMap(dir -> optionFor(dir).stream())
             .toList();
-    if (owners.size() > 1) {
+    List<Selection> options = owners.stream().flatMap(dir -> optionFor(dir).stream()).toList();
+    if (owners.size() > 1 && !options.isEmpty()) {
       throw new IllegalArgumentException(
           "Several folders have the operation %s. Put one of these before its name: %s"
-              .formatted(operation, Joiner.on(", ").join(owners)));
+              .formatted(operation, Joiner.on(", ").join(options)));
     }
-    return owners.stream().findFirst();
+    return options.stream().findFirst();
   }
 }
