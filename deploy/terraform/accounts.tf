@@ -2,7 +2,10 @@
 
 locals {
   identity_pool = "${var.project}.svc.id.goog"
-  reconciled    = { for name, consumer in var.consumers : name => consumer if consumer.reconcile || length(consumer.reconcile_datasets) > 0 }
+  reconciled = merge(
+    { for name, topic in var.topics : name => { reconcile_datasets = topic.datasets } if topic.reconcile },
+    { for name, consumer in var.consumers : name => consumer if consumer.reconcile || length(consumer.reconcile_datasets) > 0 },
+  )
 
   # The service on Cloud Run uses this account too, so Twinbox's tables keep their owner when a project moves.
   owner     = "${var.migrate_with}-migrate"

@@ -38,6 +38,8 @@ variable "topics" {
     topic = optional(string)
     # What query.sql reads, each as DATASET or PROJECT.DATASET. Without any, the topic has no produce.
     datasets = optional(set(string), [])
+    # Gives its folder a nightly reconcile, which finds rows that came after the lookback.
+    reconcile = optional(bool, false)
   }))
   default = {}
 
@@ -61,7 +63,7 @@ variable "consumers" {
     retention_days = optional(number, 7)
     # What its *.totals.bigquery.sql read, each as DATASET or PROJECT.DATASET. With any, it has a nightly reconcile.
     reconcile_datasets = optional(set(string), [])
-    # Gives it a nightly reconcile without datasets, for pairs of totals that are all in PostgreSQL.
+    # Gives it a nightly reconcile without datasets, if it has no totals or all are in PostgreSQL.
     reconcile = optional(bool, false)
   }))
   default = {}

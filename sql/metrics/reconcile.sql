@@ -1,6 +1,6 @@
 -- Whether the consumer's amounts are as expected. Groups are users' text, so none becomes a label.
 -- @differing_groups            Rows of the totals, such as one customer's sum, whose amounts differ. A row is counted until a later reconcile finds its time range balanced, or an operator accepts the difference
--- @failed                      1 if the last nightly reconcile failed with an error. Returns to 0 when any later reconcile reports Balanced or Different
+-- @failed                      1 if the last nightly reconcile failed with an error, or found events to repair in a folder without totals. Returns to 0 when any later reconcile reports Balanced or Different
 -- @balanced_timestamp_seconds  When a run of reconcile last balanced
 -- @unconfirmed_seconds         Time since the nightly reconcile last balanced or was turned on, whichever is later. Exists only while the nightly reconcile is turned on (twinbox.reconcile.scheduled)
 SELECT s.consumer, s.name AS pair,
@@ -12,4 +12,5 @@ SELECT s.consumer, s.name AS pair,
        extract(EPOCH FROM now() - s.unconfirmed_since) AS unconfirmed_seconds
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
-WHERE s.consumer = :consumer
+-- A query without a consumer in its folder is recorded as TOPIC/SOURCE.
+WHERE s.consumer = :consumer OR :consumer = '' AND starts_with(s.consumer, :topic || '/')

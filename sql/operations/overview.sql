@@ -66,16 +66,19 @@ detailed (step, name, state, count, since, error, detail) AS (
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
   UNION ALL
-  SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), s.state, nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
-         CASE WHEN s.name = '' THEN 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.'
+  SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), CASE WHEN (s.name, s.state) = ('', 'balanced') THEN 'no faults' ELSE s.state END,
+         nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
+         CASE WHEN s.name = '' THEN CASE WHEN latest.result <> 'balanced' THEN latest.reason END
               WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no verdict', latest.reason) END,
-         CASE WHEN s.state = 'accepted' THEN format('A difference was accepted: %s. audit says by whom, and why.', reconcile_describe(latest.totals))
+         CASE WHEN s.name = '' THEN 'The folder has no totals, so only its events are checked.'
+              WHEN s.state = 'accepted' THEN format('A difference was accepted: %s. audit says by whom, and why.', reconcile_describe(latest.totals))
               ELSE initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
                      || coalesce(' Differences: ' || reconcile_describe(v.examples), '') END
   FROM reconcile_status() AS s
-  JOIN consumer USING (consumer)
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
+  -- A query without a consumer in its folder is recorded as TOPIC/SOURCE.
+  WHERE s.consumer IN (SELECT consumer FROM consumer) OR starts_with(s.consumer, :topic || '/')
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
        CASE

@@ -4,6 +4,6 @@ SELECT checked_at, consumer, name, result, differing, since, until, scheduled, g
        reconcile_describe(totals) AS totals, reconcile_describe(examples) AS differences, reason, bytes_billed,
        count(*) OVER () AS rows_without_limit
 FROM reconcile_result
-WHERE consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts))
+WHERE consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)) OR starts_with(consumer, :topic || '/')
 ORDER BY checked_at DESC
 LIMIT :limit

@@ -7,5 +7,5 @@ SELECT s.consumer, s.name, s.state, verdict.checked_at, verdict.since, verdict.u
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
 LEFT JOIN reconcile_result AS later ON later.id = s.latest AND later.result NOT IN ('balanced', 'different')
-WHERE s.consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts))
+WHERE s.consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)) OR starts_with(s.consumer, :topic || '/')
 ORDER BY s.consumer, s.name

@@ -106,6 +106,19 @@ run "a_nightly_reconcile_within_postgresql_gets_no_access_to_bigquery" {
   }
 }
 
+run "the_nightly_reconcile_of_a_topic_may_run_its_query" {
+  command = plan
+
+  variables {
+    topics = { invoices = { datasets = ["billing"], reconcile = true } }
+  }
+
+  assert {
+    condition     = contains(keys(google_project_iam_member.bigquery), "invoices-recon")
+    error_message = "It may not run queries."
+  }
+}
+
 run "keda_reads_cloud_monitoring" {
   command = plan
 

@@ -1,4 +1,4 @@
-# Compares a consumer's pairs of totals every night (docs/deploy.md). The folder must also run maintain.
+# Follows a folder's events and compares its totals every night (docs/deploy.md). The folder must also run maintain.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

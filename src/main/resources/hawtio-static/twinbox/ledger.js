@@ -89,8 +89,7 @@ function difference(pair) {
 }
 
 /** @param {Row} pair */
-function whyNone({ name, state, later_at: at, later_result: result, later_reason: reason, unconfirmed_since: nightly }) {
-  if (!name) return 'twinbox.reconcile.scheduled is set, but the folder has no pair of totals.';
+function whyNone({ state, later_at: at, later_result: result, later_reason: reason, unconfirmed_since: nightly }) {
   if (at) return h(React.Fragment, null, 'The last run, ', ago(at), `, had no verdict (${result}).`, reason && errorText(reason));
   if (state === 'overdue') return 'Check that the CronJob reconcile is deployed and not suspended, and read its log.';
   return state === 'not compared yet' && (nightly ? 'The first nightly run is still to come.' : 'Run the command reconcile to compare its amounts.');
@@ -98,7 +97,8 @@ function whyNone({ name, state, later_at: at, later_result: result, later_reason
 
 /** @param {{facts: Row[]}} props the overview's for the step reconcile */
 export function Ledgers({ facts }) {
-  return loaded(useRows('reconcile-status'), ({ rows }) => rows.map((pair) => {
+  // A folder without totals has no name here, and gets a card only if its nightly run needs a person.
+  return loaded(useRows('reconcile-status'), ({ rows }) => rows.filter((pair) => pair.name || pair.later_at || pair.state === 'overdue').map((pair) => {
     const name = [pair.consumer, pair.name].filter(Boolean).join('/');
     const note = whyNone(pair);
     const actions = h(React.Fragment, null, link('operations', { run: 'reconcile-results' }, 'All results'), stateLabel(pair.state));
@@ -106,7 +106,7 @@ export function Ledgers({ facts }) {
       h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
         h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no verdict'}`),
         h('small', null, pair.unconfirmed_since ? 'Compared every night' : 'Compared on demand')),
-      h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
+      h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.name && pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
   }));
 }
 

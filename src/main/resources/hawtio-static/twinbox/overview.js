@@ -91,7 +91,7 @@ function summary(facts) {
 /** @param {Row[]} facts */
 function headline(facts) {
   const trouble = facts.filter((fact) => fact.health !== 'ok');
-  const pairs = facts.filter((fact) => fact.step === 'reconcile');
+  const pairs = facts.filter((fact) => fact.step === 'reconcile' && fact.state !== 'no faults');
   if (trouble.length === 0) {
     return `Everything is flowing${pairs.length > 0 && pairs.every((fact) => fact.state === 'balanced') ? ', and the ledger balances' : ''}`;
   }

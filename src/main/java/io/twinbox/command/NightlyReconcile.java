@@ -23,7 +23,7 @@ public final class NightlyReconcile {
 
   /** Blocks during a run, which opens connections outside the pool. It only logs a failure. */
   public static void runIfDue(Environment folderSettings, DataSource folderPool) {
-    String consumer = folderSettings.getProperty("twinbox.consumer", "");
+    String consumer = TopicSettings.reconciledAs(folderSettings);
     try {
       new Ticks(folderPool, "reconcile", consumer, "", NIGHTLY)
           .runIfDue(() -> reconcile(folderSettings, consumer));
@@ -38,14 +38,16 @@ public final class NightlyReconcile {
     Path dir = TopicSettings.folder(settings);
     try (ReconciledFolder folder = new ReconciledFolder(dir, "twinbox", true, progress -> {})) {
       folder.reconcile(settings, null, null, 1, true);
-      if (folder.needsRepair() || folder.lacksVerdict() || folder.balances.isEmpty()) {
+      if (folder.needsRepair()
+          || folder.lacksVerdict()
+          || (folder.readNothing && folder.balances.isEmpty())) {
         log.warn(
-            "The nightly reconcile of {} {}. For details, run twinbox reconcile --consumer={}",
+            "The nightly reconcile of {} {}. For details, run twinbox reconcile {}",
             consumer,
             folder.needsRepair() ? "found something to repair" : "has no verdict",
-            consumer);
+            dir);
       } else {
-        log.info("The nightly reconcile of {} is balanced.", consumer);
+        log.info("The nightly reconcile of {} found nothing to repair.", consumer);
       }
     } catch (RuntimeException e) {
       // Each run is billed, so only an outage is a reason for another attempt.

@@ -98,12 +98,25 @@ final class ReconciledFolder implements AutoCloseable {
       for (TotalsFiles pair : pairs) {
         balances.add(ledger.compare(pair, until, error, scheduled));
       }
+      if (scheduled && pairs.isEmpty()) {
+        recordEvents(ledger, end);
+      }
       if (failure != null) {
         throw failure;
       }
     }
     if (pairs.isEmpty()) {
       close();
+    }
+  }
+
+  private void recordEvents(TotalsReconciler ledger, Instant end) {
+    if (needsRepair()) {
+      String faults = "Some events need a repair. Run reconcile in this folder to see which.";
+      ledger.recordEvents(Balance.Result.FAILED, error == null ? faults : error, end);
+    } else {
+      var result = readNothing ? Balance.Result.NOTHING_COMPARED : Balance.Result.BALANCED;
+      ledger.recordEvents(result, String.join(" ", notes), end);
     }
   }
 

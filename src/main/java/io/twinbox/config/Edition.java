@@ -45,10 +45,6 @@ public final class Edition {
     return ((ConfigurableEnvironment) settings).getPropertySources().contains(OWN_VARIABLES);
   }
 
-  public static boolean isCurrent(Environment settings) {
-    return includes(settings, V0_7);
-  }
-
   /** Whether an edition's rules apply. No variable or option lowers a folder's 0.9. */
   public static boolean includes(Environment settings, String edition) {
     return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))

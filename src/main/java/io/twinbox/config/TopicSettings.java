@@ -1,5 +1,6 @@
 package io.twinbox.config;
 
+import io.twinbox.files.Folders;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,14 @@ public final class TopicSettings {
   /** Returns the folder of the topic or consumer that these settings are for. */
   public static Path folder(Environment settings) {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
+  }
+
+  /** Returns the name of the folder's nightly reconcile: the consumer, or else TOPIC/SOURCE. */
+  public static String reconciledAs(Environment settings) {
+    String consumer = settings.getProperty("twinbox.consumer", "");
+    return consumer.isEmpty() && Folders.hasQuery(folder(settings))
+        ? settings.getProperty("topic.name") + "/" + settings.getProperty("twinbox.source")
+        : consumer;
   }
 
   /** Returns a value of topic.properties, even if the environment overrides it. */

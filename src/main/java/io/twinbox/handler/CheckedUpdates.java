@@ -4,6 +4,7 @@ import com.google.common.reflect.Reflection;
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
+import io.twinbox.handler.camel.StrictMode;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -50,7 +51,7 @@ final class CheckedUpdates extends SqlComponent {
     return super.createEndpoint(uri, remaining, parameters);
   }
 
-  /** Applies the rule to a step whose statement has been read. Earlier editions get a note. */
+  /** Applies the rule to a step whose statement has been read. Before 0.9, check prints a note. */
   void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
     List<Boolean> isUpdate =
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
@@ -62,7 +63,9 @@ final class CheckedUpdates extends SqlComponent {
     }
     if (!isEnforced) {
       String change = "with twinbox.edition=0.9, the message fails if this UPDATE changes no row";
-      notes.add(Finding.at(step, change, REMEDY).asNoteInEveryEdition());
+      if (StrictMode.isOn(getCamelContext())) {
+        notes.add(Finding.at(step, change, REMEDY).asNoteInEveryEdition());
+      }
       return;
     }
     if (sql.getOutputType() == SqlOutputType.StreamList) {

@@ -1,5 +1,6 @@
 package io.twinbox.operate;
 
+import io.twinbox.config.TopicSettings;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.files.Folders;
 import javax.sql.DataSource;
@@ -26,7 +27,7 @@ class ExpectedPairs {
   ExpectedPairs(DataSource dataSource, TwinboxProperties properties, Environment environment) {
     this.jdbc = new JdbcTemplate(dataSource);
     this.properties = properties;
-    this.consumer = environment.getProperty("twinbox.consumer", "");
+    this.consumer = TopicSettings.reconciledAs(environment);
   }
 
   /** Writes only once, so that an old pod does not undo what its successor has recorded. */

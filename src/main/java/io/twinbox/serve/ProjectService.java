@@ -109,7 +109,7 @@ public final class ProjectService implements AutoCloseable {
   /**
    * Lets the folders work.
    *
-   * @param reconcileIfDue gets a consumer's settings and its pool
+   * @param reconcileIfDue gets a folder's settings and its pool
    */
   public void start(BiConsumer<Environment, DataSource> reconcileIfDue) {
     twinboxes.start();

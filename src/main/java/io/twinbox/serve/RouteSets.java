@@ -34,7 +34,9 @@ public final class RouteSets {
       routes.add("consume");
     }
     routes.add("maintain");
-    if (folder.isConsumer() && !Folders.totals(folder.dir()).isEmpty()) {
+    boolean hasTotals = !Folders.totals(folder.dir()).isEmpty();
+    if (routes.contains("produce")
+        || (folder.isConsumer() && (hasTotals || !folder.topic().isEmpty()))) {
       routes.add(RECONCILE);
     }
     return routes;

@@ -115,8 +115,7 @@ class ReconcileResultsTest extends CommandTestBase {
 
     expect("{}", true);
     age(51);
-    assertThat(amounts("name", "state", "error").get(0))
-        .matches("ledger overdue .*no pair of totals.");
+    assertThat(amounts("name", "state").get(0)).isEqualTo("ledger overdue");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.Pause;
 import io.twinbox.produce.ProduceTicks;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +105,32 @@ class SchedulesTest extends TotalsTestBase {
     assertThat(
             jdbc.queryForList("SELECT result FROM reconcile_result WHERE scheduled", String.class))
         .containsExactly("balanced");
+  }
+
+  @Test
+  void aNightWithoutTotalsFindsALostEventAndALateRow() throws Exception {
+    Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
+    Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
+    runConsumerSince(daysAgo(10));
+    published("applied", daysAgo(3), true);
+    assertThat(reconcile("--scheduled")).as("%s", out).isZero();
+    assertThat(rows("overview --consumer=ledger", "state")).contains("no faults");
+    published("lost", daysAgo(2), false);
+    assertThat(reconcile("--scheduled")).isOne();
+    assertThat(metric("reconcile", "failed")).containsExactly("1");
+
+    topicFile("topic.properties", "topic.name=orders\ntwinbox.source=orders-source");
+    topicFile("query.sql", QUERY);
+    row("C-1", "EUR", "1", null, daysAgo(1));
+    assertThat(produce(RARELY)).isZero();
+    row("late", "EUR", "1", null, daysAgo(3));
+    Environment folder = TopicSettings.read(topicDir, settings);
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    jdbc.execute(MISS_TICK);
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+
+    assertThat(rows("overview", "name", "health", "error"))
+        .anyMatch(row -> row.startsWith("orders/orders-source delayed Some events need a repair"));
   }
 
   /** Returns the exit code of the command, whose application must not end this JVM. */

@@ -49,6 +49,14 @@ class ReconcileOptInTest {
   }
 
   @Test
+  void aJobNeedsNoTotals() throws IOException {
+    Files.delete(billing.resolve("charges.totals.expected.sql"));
+    Files.delete(billing.resolve("charges.totals.postgres.sql"));
+    Files.writeString(billing.resolve("business-grants.sql"), "");
+    assertThat(check()).isEmpty();
+  }
+
+  @Test
   void onlyAPairThatReadsBigQueryNeedsDatasets() throws IOException {
     assertThat(check()).isEmpty();
 

@@ -186,15 +186,15 @@ class ServeSettingsTest {
         .isEqualTo(
             Map.of(
                 "invoices",
-                List.of("dispatch", "maintain"),
+                List.of("dispatch", "maintain", "reconcile"),
                 "ledger",
                 List.of("consume", "maintain", "reconcile"),
                 "orders",
                 List.of("maintain"),
                 "payments",
-                List.of("maintain"),
+                List.of("maintain", "reconcile"),
                 "warehouse",
-                List.of("consume", "maintain")));
+                List.of("consume", "maintain", "reconcile")));
   }
 
   @ParameterizedTest

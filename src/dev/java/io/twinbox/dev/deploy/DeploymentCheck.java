@@ -117,15 +117,10 @@ public final class DeploymentCheck {
   }
 
   private void checkReconcile(Consumer<Finding> warnings) {
-    if (TotalsFiles.in(folder).isEmpty()) {
-      mistakes.add(
-          finding(
-              folder.resolve(OVERLAY),
-              "The nightly reconcile has no amounts to compare",
-              "Add a pair of totals to this folder (docs/reconcile.md), or remove components/reconcile."));
-    }
     Path grants = folder.resolve("business-grants.sql");
-    if (Files.exists(grants) && !TopicFile.read(grants).contains("twinbox_reconcile")) {
+    if (!Folders.totals(folder).isEmpty()
+        && Files.exists(grants)
+        && !TopicFile.read(grants).contains("twinbox_reconcile")) {
       warnings.accept(
           finding(
               grants,

@@ -12,13 +12,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.springframework.util.PropertyPlaceholderHelper;
 
 /** Finds settings that conflict with those of another folder in the project. */
 public final class ProjectCheck {
 
+  private static final Pattern SETTING = Pattern.compile("\\{\\{([\\w.-]+)}}");
   private static final Pattern SUFFIX =
       Pattern.compile("(?i)headers?\\.Idempotency-Key}([\\w/:.-]+\\$?|\\$)");
   private static final Pattern SERVICE =
@@ -100,8 +101,10 @@ public final class ProjectCheck {
       return Stream.empty();
     }
     String text = TopicFile.beginning(dir.resolve("call.camel.yaml")).replaceAll("\\s#.*", "");
-    var settings = new PropertyPlaceholderHelper("{{", "}}");
-    String call = settings.replacePlaceholders(text, name -> setting(dir, name));
+    String call =
+        SETTING
+            .matcher(text)
+            .replaceAll(name -> Matcher.quoteReplacement(setting(dir, name.group(1))));
     List<String> suffixes = SUFFIX.matcher(call).results().map(key -> key.group(1)).toList();
     return (suffixes.isEmpty() ? Stream.of("") : suffixes.stream())
         .filter(suffix -> !suffix.endsWith("$"))

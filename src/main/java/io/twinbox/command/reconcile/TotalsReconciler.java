@@ -2,6 +2,7 @@ package io.twinbox.command.reconcile;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.command.reconcile.Balance.Result;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.SqlState;
@@ -108,6 +109,17 @@ public final class TotalsReconciler {
     }
     record(balance, scheduled);
     return balance;
+  }
+
+  /** Records the nightly run of a folder without totals, as a pair whose name is empty. */
+  public void recordEvents(Result result, String reason, Instant end) {
+    String name = TopicSettings.reconciledAs(settings);
+    Comparison nothing =
+        new Comparison(
+            jdbc, new TotalsFiles(TopicSettings.folder(settings), "", true), Columns.of(List.of()));
+    if (!name.isEmpty()) {
+      record(new Balance(name, "", since, end, result, reason, nothing), true);
+    }
   }
 
   /** Throws the failure again if the database is unreachable, which is not a result. */

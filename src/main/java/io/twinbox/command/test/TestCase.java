@@ -74,7 +74,7 @@ final class TestCase {
   TestCase(TestFile file, Object part, Environment settings) {
     this.file = file;
     faults = new KeyFaults(file);
-    toleratesRejectedRows = !Edition.isCurrent(settings);
+    toleratesRejectedRows = !Edition.includes(settings, Edition.V0_7);
     // A consumer does not have to name its topic.
     String name = settings.getRequiredProperty("topic.name");
     topic = name.isBlank() ? "unnamed" : name;
