@@ -25,6 +25,9 @@ CREATE TABLE produce_changed (
   accepted_hash bytea,
   -- The last values of payload_hash, newest first.
   earlier_hashes bytea[],
+  -- The time for which the key was used again, after its event had been cancelled or emitted. payload_hash then covers this
+  -- time too.
+  refused_due_at timestamptz,
   CONSTRAINT produce_changed_pkey PRIMARY KEY (id)
 );
 CREATE INDEX produce_changed_open ON produce_changed (topic_name) WHERE accepted_hash IS DISTINCT FROM payload_hash;
@@ -111,11 +114,17 @@ CREATE TABLE pubsub_outbox (
   ordering_key text,
   created_at timestamptz NOT NULL DEFAULT now(),
   payload_hash bytea NOT NULL GENERATED ALWAYS AS (substr(sha256(payload), 1, 16)) STORED,
+  -- NULL if the event has no key, or if 0.8.0 or earlier has stored it. Only the id makes an event unique.
+  event_key text,
+  -- Set by outbox_cancel. Such a row is never published. It occupies the id, so that no concurrent transaction can emit the
+  -- event.
+  is_cancelled boolean NOT NULL DEFAULT false,
   CONSTRAINT pubsub_outbox_pkey PRIMARY KEY (seq),
   CONSTRAINT pubsub_outbox_id_unique UNIQUE (id),
   CONSTRAINT pubsub_outbox_source_not_blank CHECK (btrim(source) <> ''::text)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.05);
 CREATE INDEX pubsub_outbox_by_age ON pubsub_outbox (created_at);
+CREATE INDEX pubsub_outbox_by_event_key ON pubsub_outbox ("left"(event_key, 100) COLLATE "C") WHERE event_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_by_ordering_key ON pubsub_outbox (ordering_key) WHERE ordering_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_by_topic ON pubsub_outbox (topic_name, created_at);
 CREATE TRIGGER pubsub_outbox_empty_queue AFTER TRUNCATE ON pubsub_outbox FOR EACH STATEMENT EXECUTE FUNCTION pubsub_outbox_empty_queue();
@@ -133,6 +142,8 @@ CREATE TABLE pubsub_outbox_done (
   done_at timestamptz NOT NULL DEFAULT now(),
   message_id text,
   discard_reason text,
+  -- True if the event was cancelled, discarded or erased while it was still scheduled.
+  was_scheduled boolean,
   CONSTRAINT pubsub_outbox_done_pkey PRIMARY KEY (id),
   CONSTRAINT pubsub_outbox_done_one_outcome CHECK ((message_id IS NULL) <> (discard_reason IS NULL))
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
@@ -170,6 +181,7 @@ CREATE TABLE pubsub_outbox_scheduled (
   CONSTRAINT pubsub_outbox_scheduled_pkey PRIMARY KEY (id),
   CONSTRAINT pubsub_outbox_scheduled_source_not_blank CHECK (btrim(source) <> ''::text)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
+CREATE INDEX pubsub_outbox_scheduled_by_event_key ON pubsub_outbox_scheduled ("left"(event_key, 100) COLLATE "C") WHERE event_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_scheduled_by_key ON pubsub_outbox_scheduled (ordering_key, due_at, seq) WHERE ordering_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_scheduled_by_time ON pubsub_outbox_scheduled (topic_name, due_at, seq);
 
@@ -1089,9 +1101,14 @@ FROM twinbox_pause AS p;
 --   The attributes that are sent: those that are not NULL.
 --   Defined in V5, V10.
 
+-- outbox_cancel(topic text, event_key text, source text DEFAULT 'service'::text) RETURNS boolean
+--   Cancels a scheduled event, if the caller's transaction commits. Returns true if the event was never emitted and never
+--   will be, also when the call is repeated. An unknown key returns false, and can still be used.
+--   Defined in V54.
+
 -- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
 --   For an event that is known already. If its payload has changed, that is reported but not sent.
---   Defined in V47.
+--   Defined in V47, V54.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
 --   Counts the events of a topic that are scheduled, queued or dead.
@@ -1114,11 +1131,11 @@ FROM twinbox_pause AS p;
 
 -- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
 --   The first step of discarding or erasing events. It waits for a dispatcher that is moving one of them into the outbox.
---   Defined in V47.
+--   Defined in V47, V54.
 
 -- outbox_erase_event(event uuid) RETURNS void
 --   A step of twinbox_erase.
---   Defined in V10, V47.
+--   Defined in V10, V47, V54.
 
 -- outbox_event_id(topic text, source text, event_key text) RETURNS uuid
 --   The id of an event that has a key of its own. The same event has the same id, whenever and wherever it is read.
@@ -1141,6 +1158,11 @@ FROM twinbox_pause AS p;
 --   Whether an event is due later than any retry would be.
 --   Defined in V23.
 
+-- outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint) RETURNS SETOF uuid
+--   The events whose keys have this beginning, in one topic or, for NULL, in all. With whole_word, no letter or digit may
+--   follow the beginning. If there are more than max_events and more than 1,000, those with the lowest keys may be left out.
+--   Defined in V54.
+
 -- outbox_message_key(key_parts text, event uuid) RETURNS text
 --   The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
 --   Defined in V28.
@@ -1148,7 +1170,7 @@ FROM twinbox_pause AS p;
 -- outbox_move_due(topic text) RETURNS boolean
 --   Moves a batch of a topic's scheduled events that are due into the outbox, and returns whether there may be more. It
 --   passes over an event that another transaction holds up, and over the later ones of its ordering key.
---   Defined in V47.
+--   Defined in V47, V54.
 
 -- outbox_new_id() RETURNS uuid
 --   The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
@@ -1174,7 +1196,7 @@ FROM twinbox_pause AS p;
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   outbox_put for a text payload, which is sent as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   Defined in V1, V5, V10, V17, V47.
+--   Defined in V1, V5, V10, V17, V47, V54.
 
 -- outbox_put_accept_maps() RETURNS void
 --   Replaces the forms of outbox_put, once, if an administrator has created the casts of sql/upgrade/outbox-put-maps.sql.
@@ -1192,11 +1214,16 @@ FROM twinbox_pause AS p;
 -- outbox_replay_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
 
+-- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
+--   Reports that the key of a cancelled or emitted event was used for a new event. If the call may be a retry or a step of a
+--   restore, only a changed payload is reported.
+--   Defined in V54.
+
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
---   Publishes events again that were published or discarded, under the same id. Skips those whose payload retention has
---   deleted.
+--   Publishes events again that were published or discarded, under the same id. Skips cancelled events, and those whose
+--   payload retention has deleted.
 -- outbox_republish(topic text, published_from timestamptz, published_until timestamptz, reason text, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint, next_from timestamptz, last_due_at timestamptz)
---   Defined in V4, V5, V11, V22.
+--   Defined in V4, V5, V11, V22, V54.
 
 -- outbox_republish_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint)
 --   Defined in V5.
@@ -1226,12 +1253,16 @@ FROM twinbox_pause AS p;
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   The other types that outbox_put takes. These forms call the one above with their caller's rights.
---   Defined in V47, V48, V49.
+--   Defined in V47, V48, V49, V54.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
 --   That includes one that was scheduled again during the hold, because its first due_at may have been earlier.
 --   Defined in V47.
+
+-- outbox_was_due_in_lost_time(scheduled_at timestamptz, due_at timestamptz, attributes jsonb) RETURNS boolean
+--   Whether a scheduled event may have fallen due in the time that a restore has lost.
+--   Defined in V54.
 
 -- produce_accept_changed(ids uuid[], reason text) RETURNS bigint
 --   Accepts that the changed payloads of these events were not sent. It sends nothing.
@@ -1251,7 +1282,7 @@ FROM twinbox_pause AS p;
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Counts the changed rows that nobody has accepted, and names the newest.
---   Defined in V33.
+--   Defined in V33, V54.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Returns the rows of a page, given by column, each with its event's id and, if it is invalid, the reason.
@@ -1311,7 +1342,7 @@ FROM twinbox_pause AS p;
 --   Defined in V31.
 
 -- pubsub_outbox_enqueue() RETURNS trigger
---   Defined in V1, V5, V12, V25, V41.
+--   Defined in V1, V5, V12, V25, V41, V54.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
 --   Defined in V22.
@@ -1332,6 +1363,14 @@ FROM twinbox_pause AS p;
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
 --   Records which pairs a consumer has, and whether they are compared every night.
 --   Defined in V33.
+
+-- reconcile_first_keys(its_consumer text) RETURNS text[]
+--   The first 1,000 keys that a consumer has recorded.
+--   Defined in V54.
+
+-- reconcile_has_published(topic text, until timestamptz) RETURNS boolean
+--   Whether a topic has published or discarded an event before this time.
+--   Defined in V54.
 
 -- reconcile_is_quiet() RETURNS boolean
 --   Whether nothing in this database is paused, and no event is on its way to any of its consumers.
@@ -1413,7 +1452,11 @@ FROM twinbox_pause AS p;
 -- twinbox_error_kind(error text) RETURNS bigint
 --   A hash of what errors of one cause have in common: the line of the route, the status or host of a call, and the text
 --   without ids, numbers and times.
---   Defined in V20, V51.
+--   Defined in V20, V51, V54.
+
+-- twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text) RETURNS record
+--   The event key of an event or a stored message and, if the operation may show attributes, its type.
+--   Defined in V54.
 
 -- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
 --   Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
@@ -1499,6 +1542,10 @@ FROM twinbox_pause AS p;
 -- twinbox_text(payload bytea) RETURNS text
 --   A payload as text or, if it is not UTF-8, in hexadecimal.
 --   Defined in V20.
+
+-- twinbox_topics() RETURNS SETOF text
+--   The topics that have events, a query or a consumer in this database.
+--   Defined in V54.
 
 -- twinbox_use_names(settings text[], users text[], names text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
 --   Returns the names of a process that differ from the recorded ones. If none does, records those that are new.

@@ -26,15 +26,15 @@ WITH placed AS (
 SELECT count(outbox_put('orders',
                         jsonb_build_object('order_id', order_id, 'customer_id', 'cus_' || order_id, 'lines', lines, 'total', total,
                                            'payment_method', CASE WHEN declined THEN 'pm_card_chargeDeclined' ELSE 'pm_card_visa' END),
-                        '{"type": "order.placed"}', order_id, event_key => 'placed ' || order_id)) AS placed
+                        '{"type": "order.placed"}', order_id, event_key => order_id || '/placed')) AS placed
 FROM sale;
 
 SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id), '{"type": "order.cancelled"}', order_id,
-                        event_key => 'cancelled ' || order_id)) AS cancelled
+                        event_key => order_id || '/cancelled')) AS cancelled
 FROM sale
 WHERE cancelled;
 
 SELECT count(outbox_put('orders', jsonb_build_object('order_id', order_id, 'amount', refund), '{"type": "refund.requested"}', order_id,
-                        event_key => 'refund ' || order_id)) AS refunded
+                        event_key => order_id || '/refund')) AS refunded
 FROM sale
 WHERE refund IS NOT NULL;

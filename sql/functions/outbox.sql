@@ -25,6 +25,44 @@ IMMUTABLE
 PARALLEL SAFE
 RETURN coalesce(nullif(jsonb_strip_nulls(attributes), 'null'), '{}');
 
+-- ==== outbox_cancel
+-- Cancels a scheduled event, if the caller's transaction commits. Returns true if the event was never emitted and never will be,
+-- also when the call is repeated. An unknown key returns false, and can still be used.
+
+CREATE OR REPLACE FUNCTION outbox_cancel(topic text, event_key text, source text DEFAULT 'service')
+RETURNS boolean
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+AS $$
+DECLARE
+  event_id CONSTANT uuid := outbox_event_id(topic, source, event_key);
+  event    pubsub_outbox_scheduled;
+BEGIN
+  -- This waits for a dispatcher that is moving the event.
+  SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event_id FOR UPDATE;
+  IF FOUND AND outbox_was_due_in_lost_time(event.scheduled_at, event.due_at, event.attributes) THEN
+    RAISE WARNING 'Event % is not cancelled, because it may have been emitted before the database was restored.', event_id
+      USING HINT = 'If you know that it was not, cancel it with the command outbox-discard.';
+  ELSIF FOUND THEN
+    DELETE FROM pubsub_outbox_scheduled WHERE id = event_id;
+    -- The unique id decides between this call and an outbox_put of the same key, at every isolation level.
+    INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, is_cancelled)
+    SELECT event_id, topic, source, event_key, event.payload, event.attributes - ARRAY['outbox_doubt', 'outbox_doubt_ends'], event.ordering_key, true
+    WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id)
+    ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
+    IF FOUND THEN
+      INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason, was_scheduled)
+      VALUES (event_id, topic, source, substr(sha256(event.payload), 1, 16), 'cancelled', true)
+      ON CONFLICT DO NOTHING;
+      RETURN FOUND;
+    END IF;
+  END IF;
+  RETURN EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id AND was_scheduled AND message_id IS NULL)
+         AND NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = event_id AND NOT is_cancelled);
+END
+$$;
+
 -- ==== outbox_compare_payload
 -- For an event that is known already. If its payload has changed, that is reported but not sent.
 
@@ -43,7 +81,7 @@ BEGIN
         LIMIT 1) AS known
   WHERE known.hash <> substr(sha256(its_payload), 1, 16)
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
-  DO UPDATE SET payload_hash = excluded.payload_hash, last_seen_at = now(), times_seen = changed.times_seen + 1;
+  DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = NULL, last_seen_at = now(), times_seen = changed.times_seen + 1;
   IF FOUND THEN
     RAISE WARNING 'Event % is known with another payload. The new one is not sent.', event_id
       USING HINT = 'To send a correction, use a new event_key. produce_changed lists this event.';
@@ -165,8 +203,8 @@ AS $$
   WITH dropped AS (
     DELETE FROM pubsub_outbox_scheduled WHERE id IN (SELECT unnest(ids)) RETURNING *
   )
-  INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason)
-  SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, '')
+  INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason, was_scheduled)
+  SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, ''), true
   FROM dropped
   WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = dropped.id)
   ON CONFLICT DO NOTHING
@@ -182,6 +220,7 @@ LANGUAGE plpgsql
 AS $$
 BEGIN
   PERFORM outbox_drop_scheduled(ARRAY[event], 'erased');
+  UPDATE produce_changed SET event_key = CAST(id AS text) WHERE id = event;
   -- Waits for a dispatcher that is publishing the event.
   DELETE FROM pubsub_outbox_queue WHERE seq = (SELECT seq FROM pubsub_outbox WHERE id = event);
   WITH deleted AS (
@@ -292,6 +331,29 @@ LANGUAGE sql
 STABLE
 RETURN due_at > now() + interval '10 minutes' AND due_at < 'infinity';
 
+-- ==== outbox_keys_from
+-- The events whose keys have this beginning, in one topic or, for NULL, in all. With whole_word, no letter or digit may follow
+-- the beginning. If there are more than max_events and more than 1,000, those with the lowest keys may be left out.
+
+CREATE OR REPLACE FUNCTION outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint)
+RETURNS SETOF uuid
+LANGUAGE sql
+STABLE
+ROWS 10
+SET enable_seqscan TO off
+AS $$
+  SELECT id
+  -- The first four ranges have the ASCII characters between the digits and the letters.
+  FROM (VALUES (true, '', '0'), (true, ':', 'A'), (true, '[', 'a'), (true, '{', chr(127)), (false, '', chr(1114111))) AS next (ends_word, low, high),
+       LATERAL (SELECT id
+                FROM (SELECT id, topic_name, event_key FROM pubsub_outbox UNION ALL SELECT id, topic_name, event_key FROM pubsub_outbox_scheduled) AS event
+                WHERE left(event_key, 100) COLLATE "C" BETWEEN left(beginning || low, 100) AND left(beginning || high, 100)
+                  AND event_key COLLATE "C" >= beginning || low AND event_key COLLATE "C" < beginning || high AND (topic_name = topic) IS NOT FALSE
+                ORDER BY left(event_key, 100) COLLATE "C" DESC
+                LIMIT greatest(max_events + 1, 1000)) AS found
+  WHERE ends_word = (whole_word AND beginning ~ '[[:alnum:]]$')
+$$;
+
 -- ==== outbox_message_key
 -- The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
 
@@ -341,13 +403,17 @@ BEGIN
       CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
       DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
       -- reconcile waits for an event from its created_at on, however late it is moved.
-      INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key, created_at)
-      SELECT event.id, topic, event.source, event.payload, doubt || event.attributes, event.ordering_key, greatest(event.due_at, event.scheduled_at)
+      INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, created_at)
+      SELECT event.id, topic, event.source, event.event_key, event.payload, doubt || event.attributes, event.ordering_key, greatest(event.due_at, event.scheduled_at)
       FROM outbox_scheduled_doubt(event.scheduled_at, event.due_at)
       WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event.id)
       ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
       IF NOT FOUND THEN
-        PERFORM outbox_compare_payload(event.id, topic, event.source, event.event_key, event.payload);
+        PERFORM outbox_report_reuse(event.id, topic, event.source, event.event_key, event.payload, event.due_at,
+                                    is_later => event.due_at > event.scheduled_at AND event.scheduled_at > coalesce(created_at, done_at),
+                                    is_in_doubt => (doubt || event.attributes) ->> 'outbox_doubt' IS NOT NULL)
+        FROM pubsub_outbox_status, outbox_scheduled_doubt(event.scheduled_at, event.due_at)
+        WHERE id = event.id;
       END IF;
       room := room - 1;
     EXCEPTION WHEN lock_not_available THEN
@@ -449,15 +515,15 @@ BEGIN
   IF current_setting('session_replication_role') = 'replica' THEN
     PERFORM set_config('twinbox.emitting', 'on', true);
   END IF;
-  INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)
-  SELECT event_id, topic, source, payload, coalesce(attributes, '{}'), ordering_key
+  INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key)
+  SELECT event_id, topic, source, event_key, payload, coalesce(attributes, '{}'), ordering_key
   WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING;
   IF FOUND THEN
     RETURN event_id;
   END IF;
 
-  PERFORM outbox_compare_payload(event_id, topic, source, event_key, payload);
+  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, now(), is_later => false, is_in_doubt => current_setting('twinbox.doubt', true) <> '');
   RETURN event_id;
 END
 $$;
@@ -647,6 +713,30 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
+-- ==== outbox_report_reuse
+-- Reports that the key of a cancelled or emitted event was used for a new event. If the call may be a retry or a step of a
+-- restore, only a changed payload is reported.
+
+CREATE OR REPLACE FUNCTION outbox_report_reuse(
+  event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
+RETURNS void
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  IF (is_later OR EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id AND was_scheduled)) AND is_in_doubt IS NOT TRUE AND NOT twinbox_is_held('') THEN
+    INSERT INTO produce_changed AS changed (id, topic_name, source, event_key, known_hash, payload_hash, refused_due_at)
+    SELECT event_id, topic, its_source, its_key, known_hash, substr(sha256(its_payload || timestamptz_send(due_at)), 1, 16), due_at
+    FROM produce_known(event_id)
+    ON CONFLICT ON CONSTRAINT produce_changed_pkey
+    DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = due_at, last_seen_at = now(), times_seen = changed.times_seen + 1;
+    RAISE WARNING 'Event % has already been cancelled or emitted, so using its event_key again has no effect.', event_id
+      USING HINT = 'Use a new event_key, for example with a revision number. produce_changed lists this event.';
+  ELSE
+    PERFORM outbox_compare_payload(event_id, topic, its_source, its_key, its_payload);
+  END IF;
+END
+$$;
+
 -- ==== outbox_republish
 
 CREATE OR REPLACE FUNCTION outbox_republish(
@@ -675,8 +765,8 @@ AS $$
 $$;
 
 -- ==== outbox_republish
--- Publishes events again that were published or discarded, under the same id. Skips those whose payload retention has
--- deleted.
+-- Publishes events again that were published or discarded, under the same id. Skips cancelled events, and those whose payload
+-- retention has deleted.
 
 CREATE OR REPLACE FUNCTION outbox_republish(ids uuid[], reason text)
 RETURNS bigint
@@ -692,7 +782,7 @@ BEGIN
     INSERT INTO pubsub_outbox_queue (seq, topic_name, ordering_key)
     SELECT seq, topic_name, ordering_key
     FROM pubsub_outbox
-    WHERE id = ANY (ids)
+    WHERE id = ANY (ids) AND NOT is_cancelled
     -- Keeps retention from deleting the event meanwhile.
     FOR KEY SHARE
     ON CONFLICT DO NOTHING
@@ -760,6 +850,7 @@ DECLARE
     WHEN event_id IS NULL OR btrim(source) = '' THEN 'The topic and the source must not be NULL or blank.'
     ELSE 'Pub/Sub would reject this event: ' || outbox_refusal(topic, payload, outbox_attributes(attributes), ordering_key)
   END;
+  first_due_at timestamptz;
 BEGIN
   IF refusal IS NOT NULL THEN
     RAISE EXCEPTION '%', refusal USING ERRCODE = 'check_violation';
@@ -767,14 +858,25 @@ BEGIN
     RAISE WARNING 'Event % is due at once, because its due_at is %.', event_id, due_at
       USING HINT = 'Check whether the time comes from a field that is not set. Convert Unix seconds with to_timestamp(seconds).';
   END IF;
-  -- Reading pubsub_outbox would make serializable transactions fail each other, so outbox_move_due looks there.
   INSERT INTO pubsub_outbox_scheduled (id, topic_name, source, event_key, payload, attributes, ordering_key, due_at)
   SELECT event_id, topic, source, event_key, payload, outbox_attributes(attributes) || doubt, ordering_key, due_at
   WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
   ON CONFLICT ON CONSTRAINT pubsub_outbox_scheduled_pkey DO NOTHING;
-  IF NOT FOUND THEN
-    PERFORM outbox_compare_payload(event_id, topic, source, event_key, payload);
+  IF FOUND THEN
+    -- Reading pubsub_outbox would make serializable transactions fail each other. For those, outbox_move_due looks there.
+    IF current_setting('transaction_isolation') = 'serializable' OR NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = event_id) THEN
+      RETURN event_id;
+    END IF;
+    DELETE FROM pubsub_outbox_scheduled WHERE id = event_id;
   END IF;
+
+  first_due_at := (SELECT first.due_at FROM pubsub_outbox_scheduled AS first WHERE id = event_id);
+  IF abs(extract(EPOCH FROM due_at - first_due_at)) > 86400 AND doubt = '{}' AND NOT twinbox_is_held('') THEN
+    RAISE WARNING 'Event % is already scheduled for %, and keeps that time.', event_id, first_due_at
+      USING HINT = 'To move an event, call outbox_cancel, and schedule it under a new event_key.';
+  END IF;
+  PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, due_at,
+                              is_later => first_due_at IS NULL AND due_at > clock_timestamp(), is_in_doubt => doubt <> '{}');
   RETURN event_id;
 END
 $$;
@@ -817,6 +919,23 @@ AS $$
   SELECT outbox_doubt(min(backup))
   FROM twinbox_restore
   WHERE scheduled_at <= doubt_until AND (scheduled_at > backup OR due_at <= doubt_until)
+$$;
+
+-- ==== outbox_was_due_in_lost_time
+-- Whether a scheduled event may have fallen due in the time that a restore has lost.
+
+CREATE OR REPLACE FUNCTION outbox_was_due_in_lost_time(scheduled_at timestamptz, due_at timestamptz, attributes jsonb)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT EXISTS (
+    SELECT
+    FROM (SELECT backup, doubt_until FROM twinbox_restore
+          UNION ALL SELECT coalesce(active_at, 'epoch'), now() FROM twinbox_database WHERE twinbox_is_held('')) AS lost
+    WHERE (scheduled_at <= doubt_until OR attributes ->> 'outbox_doubt' IS NOT NULL)
+      -- An event that was scheduled again may first have been scheduled right after the backup, with the same delay.
+      AND due_at - greatest(scheduled_at - backup, '0') <= doubt_until)
 $$;
 
 -- ==== pubsub_outbox_empty_queue
@@ -878,7 +997,8 @@ BEGIN
   END IF;
   INSERT INTO pubsub_outbox_queue (seq, topic_name, ordering_key)
   SELECT seq, topic_name, ordering_key
-  FROM inserted;
+  FROM inserted
+  WHERE NOT is_cancelled;
   RETURN NULL;
 END
 $$;

@@ -95,7 +95,8 @@ AS $$
     SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
   )
   SELECT topic_name, source, count(*), max(last_seen_at),
-         format('Not sent, because the event_key is known with another payload: %s%s. Send corrections under a new event_key, then run accept-changed.',
+         format('Not sent, because the event_key is known with another payload%s: %s%s. Send corrections under a new event_key, then run accept-changed.',
+                CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again after its event had been cancelled or emitted' END,
                 array_to_string(ARRAY(SELECT left(event_key, 100) FROM open WHERE topic_name = o.topic_name AND source = o.source
                                       ORDER BY last_seen_at DESC, event_key LIMIT 5), ', '),
                 CASE WHEN count(*) > 5 THEN format(' and %s more, which changed-rows lists', count(*) - 5) END)

@@ -77,6 +77,43 @@ AS $$
                 removed_at = excluded.removed_at
 $$;
 
+-- ==== reconcile_first_keys
+-- The first 1,000 keys that a consumer has recorded.
+
+-- The index on time cannot sort. So a sample of keys supplies ever later times, until 1,000 keys are no newer than one of them.
+CREATE OR REPLACE FUNCTION reconcile_first_keys(its_consumer text)
+RETURNS text[]
+LANGUAGE plpgsql
+STABLE
+SET plan_cache_mode TO force_custom_plan
+SET enable_seqscan TO off
+AS $$
+DECLARE
+  times CONSTANT timestamptz[] := ARRAY(
+    SELECT * FROM (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer ORDER BY idempotency_key LIMIT 1000) AS sample ORDER BY 1);
+  until timestamptz;
+  keys  text[];
+BEGIN
+  FOREACH until IN ARRAY ARRAY[times[1], times[4], times[16], times[100], times[cardinality(times)]] LOOP
+    keys := ARRAY(SELECT idempotency_key FROM transactional_inbox WHERE consumer = its_consumer AND created_at <= until ORDER BY created_at LIMIT 1000);
+    EXIT WHEN cardinality(keys) = 1000;
+  END LOOP;
+  RETURN keys;
+END
+$$;
+
+-- ==== reconcile_has_published
+-- Whether a topic has published or discarded an event before this time.
+
+CREATE OR REPLACE FUNCTION reconcile_has_published(topic text, until timestamptz)
+RETURNS boolean
+LANGUAGE sql
+STABLE
+STRICT
+-- PostgreSQL would expect an early match, and read the whole history if there is none.
+SET enable_seqscan TO off
+AS $$ SELECT EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = topic AND done_at < until) $$;
+
 -- ==== reconcile_is_quiet
 -- Whether nothing in this database is paused, and no event is on its way to any of its consumers.
 

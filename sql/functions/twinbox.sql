@@ -464,7 +464,26 @@ IMMUTABLE
 RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || coalesce(substring(error FROM 'answered \d+'), '')
                         || coalesce(substring(error FROM 'postponed, because \S+'), '')
+                        || coalesce(substring(error FROM '\(host \S+\)'), '')
                         || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
+
+-- ==== twinbox_event_name
+-- The event key of an event or a stored message and, if the operation may show attributes, its type.
+
+CREATE OR REPLACE FUNCTION twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text)
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT o.event_key,
+         CASE WHEN current_setting('twinbox.shows_attributes', true) = 'true'
+              THEN coalesce(o.attributes ->> 'type', inbox_message_key('attributes.type', NULL, l.attributes, NULL)) END
+  FROM (SELECT (SELECT attributes FROM transactional_inbox_dead_letter WHERE id = stored)) AS l
+  LEFT JOIN LATERAL (
+    SELECT *
+    FROM (SELECT id, event_key, attributes FROM pubsub_outbox UNION ALL SELECT id, event_key, attributes FROM pubsub_outbox_scheduled) AS each
+    WHERE id = (SELECT coalesce(event, inbox_event_id(l.attributes)))
+    LIMIT 1) AS o ON true
+$$;
 
 -- ==== twinbox_extend_doubt
 -- Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
@@ -951,6 +970,29 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
   RETURN '\x' || encode(payload, 'hex');
 END
+$$;
+
+-- ==== twinbox_topics
+-- The topics that have events, a query or a consumer in this database.
+
+CREATE OR REPLACE FUNCTION twinbox_topics()
+RETURNS SETOF text
+LANGUAGE sql
+STABLE
+ROWS 10
+AS $$
+  WITH RECURSIVE emitted (topic) AS (
+    SELECT '' COLLATE "C"
+    UNION ALL
+    -- This takes one look into each index for each topic.
+    SELECT least((SELECT min(topic_name) FROM pubsub_outbox WHERE topic_name > topic), (SELECT min(topic_name) FROM pubsub_outbox_scheduled WHERE topic_name > topic))
+    FROM emitted
+    WHERE topic IS NOT NULL
+  )
+  SELECT topic FROM emitted WHERE topic <> ''
+  UNION SELECT topic_name FROM produce_watermark
+  UNION SELECT topic_name FROM twinbox_retention
+  UNION SELECT value FROM twinbox_name WHERE setting = 'topic.name'
 $$;
 
 -- ==== twinbox_use_names

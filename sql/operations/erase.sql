@@ -1,4 +1,4 @@
--- Removes the payload, attributes, response and error text of events from every table in this database. If this consumer has not applied the
+-- Removes the payload, event key, attributes, response and error text of events from every table in this database. If this consumer has not applied the
 -- events yet, it never will.
 -- @ids     Event ids, event keys, message keys or ids of stored messages, separated by commas
 -- @reason  Your reason, such as a ticket number. It is kept in the audit trail, so leave out personal data

@@ -2,7 +2,7 @@
 -- plus any suffix that call.camel.yaml adds. If the service has no idempotency keys, search by the time in called_at.
 -- @group      The group's id, as the operation failures shows it
 -- @limit=100  The maximum number of rows to show
-SELECT f.id, f.key,
+SELECT f.id, n.event_key, n.type, f.key,
        -- A consumer that keeps no order does not store the ordering key.
        coalesce(f.ordering_key, (SELECT o.ordering_key
                                  FROM transactional_inbox_dead_letter AS l
@@ -16,5 +16,6 @@ FROM (SELECT *, count(*) OVER () AS rows_without_limit
       WHERE group_id = :group
       ORDER BY place
       LIMIT :limit) AS f
+CROSS JOIN twinbox_event_name(twinbox_uuid(f.id), CASE f.part WHEN 'inbox' THEN f.place END) AS n
 LEFT JOIN transactional_inbox_call AS c ON f.part = 'inbox' AND c.consumer = f.name AND c.idempotency_key = f.key
 ORDER BY f.place

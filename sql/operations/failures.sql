@@ -1,5 +1,6 @@
 -- Groups failing and dead messages and events by their error, largest group first. It covers the topic and all its consumers. To repair a
 -- whole group, pass its id to a repair as --ids. Messages that are in doubt after a restore are included, whatever their topic.
+-- event_key and type are those of the group's first event.
 -- @limit=50  The maximum number of groups to show
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)
@@ -25,7 +26,7 @@ line AS (
 grouped AS (
   SELECT group_id, part, name, f.state, call_state, f.key IS NOT NULL AS has_key, count(*) AS count, coalesce(sum(waiting), 0) AS holds_back,
          min(first_at) AS first_at, max(last_at) AS last_at, min(error) AS error, bool_and(c.at_most_once IS TRUE) AS at_most_once,
-         max(caution) AS caution, count(*) OVER () AS rows_without_limit
+         max(caution) AS caution, min(place) AS first_place, count(*) OVER () AS rows_without_limit
   FROM twinbox_failure AS f
   LEFT JOIN line USING (part, place)
   LEFT JOIN inbox_call AS call ON part = 'inbox' AND call.id = place
@@ -41,7 +42,7 @@ export AS MATERIALIZED (
   WHERE is_in_doubt AND call_state = 'unknown'
   GROUP BY name
 )
-SELECT group_id AS "group", name, g.state, count, holds_back, first_at, last_at, call_state, part, error,
+SELECT group_id AS "group", name, g.state, count, holds_back, first.event_key, first.type, first_at, last_at, call_state, part, error,
        concat_ws(' ', r.advice, export.advice) AS advice,
        -- The console cannot act for the consumer of another topic.
        CASE WHEN part = 'outbox' OR name IN (TABLE consumer) THEN r.repairs END AS repairs,
@@ -50,5 +51,6 @@ SELECT group_id AS "group", name, g.state, count, holds_back, first_at, last_at,
 FROM grouped AS g
 LEFT JOIN call_rule AS rule USING (caution)
 LEFT JOIN export USING (name, call_state, is_in_doubt)
+CROSS JOIN twinbox_event_name((SELECT id FROM pubsub_outbox WHERE part = 'outbox' AND seq = first_place), CASE part WHEN 'inbox' THEN first_place END) AS first
 CROSS JOIN twinbox_repairs(part, g.state, rule.state, has_key) AS r
 ORDER BY count DESC, first_at, group_id

@@ -1,7 +1,7 @@
 -- Lists the consumer's discarded messages, until their retention period is over. Messages whose call was made, or may have been made, come
 -- first. The others follow, newest first.
 -- @limit=100  The maximum number of rows to show
-SELECT id, consumer, key, call_state, discarded_at, last_error, count(*) OVER () AS rows_without_limit
+SELECT id, consumer, (twinbox_event_name(NULL, id)).*, key, call_state, discarded_at, last_error, count(*) OVER () AS rows_without_limit
 FROM inbox_message
 WHERE :consumer IN (consumer, '')
   AND state = 'discarded'

@@ -1,60 +1,88 @@
--- Finds events by id, event key, message key or ordering key, oldest first. It shows the state of each event for each consumer of the topic.
--- @for        An event's id or event_key, a message key, the id of a stored message, or an ordering key. To narrow the search, add the prefix stored:, event: or key:
--- @limit=100  The maximum number of rows to show. If there are more, the newest are shown
-WITH consumer AS (
+-- Finds events by id, event key, message key or ordering key, and shows their state for each consumer, oldest first. It also finds event keys
+-- by their beginning, in every topic unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1.
+-- @for        An event's id, its event_key or the beginning of it, a message key, the id of a stored message, or an ordering key. For an exact match of one kind, add the prefix stored:, event: or key:
+-- @limit=100  The maximum number of rows to show. If there are more, exact matches and the newest are shown
+WITH topic (name) AS (
+  SELECT CAST(:topic AS text) UNION SELECT twinbox_topics() WHERE :topic = '' AND :consumer = ''
+),
+consumer AS (
   SELECT * FROM twinbox_consumers(:topic, :consumer, :key_parts)
 ),
 named AS (
   SELECT r.*
-  FROM (SELECT * FROM consumer UNION SELECT :consumer, :key_parts) AS c,
-       twinbox_readings(:topic, :source, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'), ARRAY[CAST(:for AS text)]) AS r
+  FROM topic,
+       LATERAL (SELECT * FROM twinbox_consumers(name, :consumer, :key_parts) UNION SELECT :consumer, :key_parts) AS c,
+       twinbox_readings(name, :source, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'), ARRAY[CAST(:for AS text)]) AS r
 ),
-stored AS (
+received AS (
   SELECT coalesce(inbox_event_id(attributes), (SELECT event FROM named WHERE stored = l.id ORDER BY event LIMIT 1), twinbox_uuid(idempotency_key)) AS event,
          consumer, idempotency_key AS key, id
   FROM transactional_inbox_dead_letter AS l
   JOIN consumer USING (consumer)
   WHERE id = ANY (ARRAY(SELECT stored FROM named))
      OR ordering_key = :for AND discarded_at IS NULL
+  UNION ALL
+  SELECT coalesce(event, (SELECT event FROM named WHERE consumer = n.consumer AND key = n.key ORDER BY event LIMIT 1), twinbox_uuid(key)), consumer, key, NULL
+  FROM named AS n
+  JOIN consumer USING (consumer)
+  WHERE EXISTS (SELECT FROM transactional_inbox WHERE consumer = n.consumer AND idempotency_key = n.key OFFSET 0)
 ),
 changed AS NOT MATERIALIZED (
-  SELECT id, event_key FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash
+  SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
 ),
-event AS (
-  SELECT id, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json) AS attributes, done.message_id
+exact AS (
+  SELECT id
   FROM (SELECT event FROM named WHERE kind <> 'stored' UNION SELECT id FROM pubsub_outbox WHERE ordering_key = :for
         UNION SELECT id FROM pubsub_outbox_scheduled WHERE ordering_key = :for
-        UNION SELECT event FROM stored UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id)
-  LEFT JOIN pubsub_outbox AS o USING (id)
-  LEFT JOIN pubsub_outbox_done AS done USING (id)
-  WHERE :topic IN (o.topic_name, done.topic_name, (SELECT topic_name FROM pubsub_outbox_scheduled WHERE id = found.id))
+        UNION SELECT event FROM received WHERE id IS NOT NULL UNION SELECT id FROM changed WHERE :for IN (event_key, 'event:' || event_key)) AS found (id),
+       outbox_origin(id)
+  WHERE topic_name IN (TABLE topic)
+),
+-- INV-77 finds INV-770 only if it finds nothing else.
+event (id, is_exact) AS (
+  WITH selected (name) AS (SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END),
+       story AS (SELECT id, true FROM exact UNION ALL SELECT outbox_keys_from(name, :for, true, :limit), false FROM selected)
+  TABLE story
+  UNION ALL
+  SELECT outbox_keys_from(name, :for, false, :limit), false FROM selected WHERE NOT EXISTS (TABLE story) AND NOT EXISTS (TABLE received)
 ),
 message AS (
-  SELECT event, consumer, key, max(id) AS id, count(*) OVER () AS rows_without_limit
-  FROM (SELECT id AS event, consumer, inbox_message_key(coalesce(key_parts, 'attributes.outbox_id'), payload, coalesce(attributes, json_build_object('outbox_id', id)), message_id) AS key, NULL AS id
-        FROM event LEFT JOIN consumer ON true
-        UNION ALL TABLE stored
+  SELECT event, consumer, key, max(id) AS id, bool_or(is_exact) AS is_exact, count(*) OVER () AS rows_without_limit
+  FROM (SELECT *, true AS is_exact FROM received
         UNION ALL
-        SELECT coalesce(event, (SELECT event FROM named WHERE consumer = n.consumer AND key = n.key ORDER BY event LIMIT 1), twinbox_uuid(key)), consumer, key, NULL
-        FROM named AS n
-        JOIN consumer USING (consumer)
-        WHERE EXISTS (SELECT FROM transactional_inbox WHERE consumer = n.consumer AND idempotency_key = n.key OFFSET 0)) AS found
+        SELECT id, consumer, CASE WHEN key_parts <> 'attributes.outbox_id' THEN outbox_message_key(key_parts, id) ELSE CAST(id AS text) END, NULL, is_exact
+        FROM event
+        CROSS JOIN outbox_origin(id)
+        LEFT JOIN twinbox_consumers(topic_name, CASE topic_name WHEN :topic THEN :consumer ELSE '' END, :key_parts) ON true) AS found
   GROUP BY event, consumer, key, CASE WHEN key IS NULL THEN id END
 ),
+-- OFFSET has PostgreSQL look up one event at a time, instead of reading the whole history.
 newest AS (
-  SELECT m.event, m.consumer, m.key, l.id, m.rows_without_limit, o.seq
+  SELECT m.event, m.consumer, m.key, l.id, m.rows_without_limit, o.seq, o.is_cancelled, s.due_at, at,
+         -- The events of an ordering key keep their order, even if a later one's transaction began earlier.
+         max(at) OVER (PARTITION BY o.topic_name, coalesce(o.ordering_key, CAST(m.event AS text)) ORDER BY o.seq) AS place
   FROM message AS m
-  LEFT JOIN pubsub_outbox AS o ON o.id = m.event
-  LEFT JOIN LATERAL (SELECT coalesce(m.id, (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = m.consumer AND dead_letter_key = 'key:' || m.key))) AS l (id) ON true
-  ORDER BY o.seq DESC, l.id DESC
+  LEFT JOIN LATERAL (SELECT * FROM pubsub_outbox WHERE id = m.event OFFSET 0) AS o ON true
+  LEFT JOIN LATERAL (SELECT * FROM pubsub_outbox_scheduled WHERE id = m.event OFFSET 0) AS s ON true
+  CROSS JOIN coalesce(m.id, (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = m.consumer AND dead_letter_key = 'key:' || m.key)) AS l (id)
+  CROSS JOIN coalesce(o.created_at, (SELECT done_at FROM pubsub_outbox_done WHERE id = m.event), s.scheduled_at) AS at
+  ORDER BY is_exact DESC, place DESC, o.seq DESC, l.id DESC
   LIMIT :limit
 )
-SELECT coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event, n.consumer, s.due_at, p.*, n.id AS stored_id,
-       (SELECT format('Another payload came under the event_key %s, and was not sent. Send a correction under a new event_key, then run accept-changed.', event_key)
+SELECT coalesce(event_key, event_id) AS name, type,
+       coalesce((outbox_origin(n.event)).topic_name, nullif(:topic, ''), (SELECT min(value) FROM twinbox_name WHERE setting = 'topic.name' AND used_by = n.consumer), '') AS topic,
+       n.consumer, CASE WHEN is_cancelled THEN 'cancelled in the outbox' ELSE state END AS state, waits_for, at,
+       CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
+       applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
+       n.id AS stored_id, event_key,
+       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload came under the event_key %s, and was not sent. Send a correction'
+                           ELSE 'The event_key %s was used again after its event had been cancelled or emitted, which had no effect. Schedule the event' END
+                      || ' under a new event_key, then run accept-changed.', event_key)
         FROM changed WHERE id = n.event) AS changed,
        (SELECT true FROM transactional_inbox_call WHERE consumer = n.consumer AND idempotency_key = n.key AND at_most_once) AS at_most_once,
        n.rows_without_limit
 FROM newest AS n
-CROSS JOIN twinbox_progress(n.event, n.consumer, n.key, n.id) AS p
-LEFT JOIN pubsub_outbox_scheduled AS s ON s.id = n.event AND p.state = 'scheduled in the outbox'
-ORDER BY n.seq, s.due_at, CASE WHEN n.seq IS NULL THEN n.id END, n.consumer
+CROSS JOIN coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event_id
+CROSS JOIN twinbox_event_name(n.event, n.id)
+CROSS JOIN LATERAL (SELECT * FROM twinbox_progress(n.event, n.consumer, n.key, n.id) OFFSET 0) AS p
+ORDER BY place, n.seq, n.due_at, CASE WHEN n.seq IS NULL THEN n.id END, n.event, n.consumer

@@ -7,8 +7,8 @@ WITH page AS MATERIALIZED (
        produce_known(c.id)
 ),
 queued AS (
-  INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes, ordering_key)
-  SELECT id, topic_name, source, payload,
+  INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key)
+  SELECT id, topic_name, source, event_key, payload,
          -- A row from before a recent restore may have been sent in the time that was lost.
          CASE WHEN watermark < restore.until THEN outbox_attributes(parsed) || outbox_doubt(least(watermark, restore.backup)) ELSE outbox_attributes(parsed) END,
          ordering_key

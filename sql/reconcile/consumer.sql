@@ -8,7 +8,7 @@ SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at
        twinbox_is_held(:consumer) AS is_held,
        -- Erasing an event records its key, also if the consumer has never got it.
        ARRAY((SELECT idempotency_key
-              FROM (SELECT * FROM transactional_inbox WHERE consumer = :consumer ORDER BY created_at LIMIT 1000) AS first
+              FROM unnest(reconcile_first_keys(:consumer)) AS idempotency_key
               WHERE NOT EXISTS (SELECT FROM inbox_message
                                 WHERE consumer = :consumer AND key = idempotency_key AND state = 'discarded' AND attempts = 0))
              UNION ALL

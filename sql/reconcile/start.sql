@@ -8,7 +8,7 @@ WITH consumer AS (
 ),
 late AS (
   -- The first keys need not include the very first event, so a consumer that began with its topic is not late.
-  SELECT began_at FROM consumer WHERE EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = :topic AND done_at < began_at - interval '15 minutes')
+  SELECT began_at FROM consumer WHERE reconcile_has_published(:topic, began_at - interval '15 minutes')
 ),
 topic AS (
   SELECT min(coalesce(beginning, CASE WHEN :has_query AND (source, backfill) = (:source, '') THEN CAST(:produce_from AS timestamptz) END, 'epoch')) AS beginning

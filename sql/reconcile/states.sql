@@ -17,7 +17,7 @@ FROM (VALUES
   (8, 'held back', 'pending', 'Waiting for an earlier event of their ordering key, which is being tried again.'),
   (9, 'missing', 'fault', 'In BigQuery, but not in the outbox.'),
   (10, 'duplicated', 'fault', 'BigQuery has several rows with the same event_key. Only one was sent. Give the others their own keys.'),
-  (10, 'changed', 'fault', 'Their event_key came again with another payload, which was not sent. Send corrections under new keys, then accept these.'),
+  (10, 'changed', 'fault', 'Their event_key came again with another payload or due time, which was not sent. Send corrections under new keys, then accept these.'),
   (11, 'rejected', 'fault', 'Pub/Sub would reject them. Correct them in BigQuery; produce_reject has the reasons.'),
   (12, 'dead', 'fault', 'Pub/Sub has rejected them too many times.'),
   (13, 'lost', 'fault', 'Published more than 15 minutes ago, but not applied. Look at the subscription''s backlog first. After a restore, follow docs/restore.md instead.'),

@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V51. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V54. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
@@ -19,7 +19,7 @@ BEGIN
            p.prosqlbody IS NOT NULL,
            CASE
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
-             WHEN p.proname IN ('outbox_put', 'outbox_schedule') THEN 'twinbox_emit, twinbox_consume'
+             WHEN p.proname IN ('outbox_put', 'outbox_schedule', 'outbox_cancel') THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
@@ -44,7 +44,7 @@ BEGIN
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
-        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
+        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
   LOOP
     IF converts THEN
       -- These forms of outbox_put and outbox_schedule call another one, which checks the caller's rights.
@@ -99,7 +99,7 @@ BEGIN
   GRANT SELECT ON twinbox_process TO twinbox_maintain;
 
   GRANT SELECT ON pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done TO twinbox_produce;
-  GRANT INSERT (id, topic_name, source, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
+  GRANT INSERT (id, topic_name, source, event_key, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE ON produce_watermark, produce_reject, produce_changed TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON produce_run TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_tick TO twinbox_produce, twinbox_maintain;

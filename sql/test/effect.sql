@@ -1,6 +1,7 @@
 -- Reads the rows that this transaction has written, and counts those that it has deleted since deleted-rows.sql.
 WITH changed AS (
-  SELECT CAST(CAST(t.relid AS regclass) AS text) AS name, n_tup_del - coalesce(b.deleted, 0) AS deleted
+  SELECT CASE relname WHEN 'pubsub_outbox_done' THEN 'pubsub_outbox_cancelled' ELSE CAST(CAST(t.relid AS regclass) AS text) END AS name,
+         n_tup_del - coalesce(b.deleted, 0) AS deleted
   FROM pg_stat_xact_user_tables AS t
   LEFT JOIN deleted_before AS b USING (relid)
   WHERE n_tup_ins + n_tup_upd + n_tup_del > 0

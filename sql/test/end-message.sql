@@ -13,7 +13,7 @@ BEGIN
     UNION ALL
     SELECT format('DROP %s IF EXISTS pg_temp.%I CASCADE', CASE relkind WHEN 'v' THEN 'VIEW' WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, relname)
     FROM pg_class
-    WHERE relnamespace = pg_my_temp_schema() AND relkind IN ('r', 'p', 'v', 'S') AND relname NOT IN ('emitted_events', 'scheduled_events', 'deleted_before')
+    WHERE relnamespace = pg_my_temp_schema() AND relkind IN ('r', 'p', 'v', 'S') AND relname NOT IN ('emitted_events', 'scheduled_events', 'pubsub_outbox_cancelled', 'deleted_before')
     ORDER BY 1 DESC
   LOOP
     EXECUTE statement;

@@ -14,8 +14,14 @@ $$;
 
 -- The outbox, with payloads that a person can read.
 CREATE TEMPORARY VIEW emitted_events AS
-SELECT topic_name, pg_temp.readable_payload(payload) AS payload, attributes, ordering_key, id, source, xmin
-FROM pubsub_outbox;
+SELECT topic_name, pg_temp.readable_payload(payload) AS payload, attributes, ordering_key, id, source, event_key, xmin
+FROM pubsub_outbox
+WHERE NOT is_cancelled;
+
+CREATE TEMPORARY VIEW pubsub_outbox_cancelled AS
+SELECT topic_name, event_key, source, xmin
+FROM pubsub_outbox
+WHERE is_cancelled;
 
 CREATE TEMPORARY VIEW scheduled_events AS
 SELECT topic_name, event_key, pg_temp.readable_payload(payload) AS payload, due_at - scheduled_at AS delay, due_at, attributes, ordering_key, id, source, xmin
@@ -56,6 +62,14 @@ AS $$
 DECLARE
   columns text := (SELECT string_agg(quote_ident(key), ', ') FROM json_object_keys(content) AS key);
 BEGIN
+  -- A test cannot know the id of a scheduled event.
+  IF name = 'pubsub_outbox_scheduled' AND content -> 'id' IS NULL THEN
+    PERFORM pg_temp.comparable_row(name, content),
+            outbox_schedule(topic_name, coalesce(payload, '{}'), attributes, ordering_key, event_key, coalesce(source, 'service'),
+                            coalesce(due_at, now() + coalesce(delay, '1 day')))
+    FROM json_populate_record(CAST(NULL AS scheduled_events), content);
+    RETURN;
+  END IF;
   EXECUTE format('INSERT INTO %1$s (%2$s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM json_populate_record(CAST(NULL AS %1$s), $1)',
                  CAST(name AS regclass), columns)
   USING content;

@@ -7,7 +7,7 @@
         CAST(attributes || jsonb_build_object('outbox_id', id) AS text) AS attributes,
         NULL AS response
  FROM pubsub_outbox
- WHERE topic_name = :topic
+ WHERE topic_name = :topic AND NOT is_cancelled
  ORDER BY created_at DESC, seq DESC
  LIMIT :last)
 UNION ALL

@@ -1,4 +1,4 @@
-// What has become of an event, or of those of an ordering key.
+// What has become of an event, or of those that share an ordering key or the beginning of their event keys.
 import { Console, run, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
 import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, storedId, utc } from './parts.js';
@@ -23,7 +23,7 @@ export function Events() {
     }),
     wanted
       ? h(Found, { wanted })
-      : empty('Follow an event', 'Enter its id or event_key, a key from the log, or an ordering key such as that of an order.'));
+      : empty('Follow an event', 'Enter the beginning of its event key, such as an invoice number. An id, a key from the log or an ordering key works too.'));
 }
 
 /** @param {{wanted: string}} props */
@@ -31,40 +31,45 @@ function Found({ wanted }) {
   return loaded(useRows('search', { for: wanted }, 10), (result) => (result.rows.length
     ? h(React.Fragment, null,
       leftOut(result),
+      Number(result.total) >= 1000 && h('p', null, 'Even more event keys may have this beginning. Enter more of the key.'),
       [...new Set(result.rows.map((row) => row.event))].map((id) => h(Event, { key: id, rows: result.rows.filter((row) => row.event === id) })))
-    : empty('Nothing found', 'No event of this topic has this id or key. An ordering key finds its events until retention deletes them.')));
+    : empty('Nothing found', 'No event of this topic has this id, message key or ordering key, and no event key of any topic begins like this. '
+      + 'Upper and lower case must match. If the payload has been deleted, or the event is from 0.8.0 or earlier, enter its whole event key.')));
 }
 
 /** @param {{rows: Row[]}} props one for each consumer */
 function Event({ rows }) {
   const { processes } = React.useContext(Console);
-  const [{ event, ordering_key: orderingKey }] = rows;
+  const [{ event, name, type, topic, ordering_key: orderingKey }] = rows;
+  // Repairs and payloads need a process of the event's own topic.
+  const isHere = [topic, ''].includes(processes[0].topic);
   const [look, setLook] = React.useState(/** @type {Answer | undefined} */ (undefined));
   const stored = rows.find((row) => row.stored_id)?.stored_id;
-  const id = rows[0].emitted_at || rows[0].due_at ? event : stored && storedId(stored);
+  const id = rows[0].emitted_at || rows[0].event_key ? event : stored && storedId(stored);
   const audited = UUID.test(event) ? event : id || `key:${event}`;
   const shown = look?.result?.rows[0];
   const payloadButton = processes[0].showPayloads && id && h(ui.Button, {
     variant: 'link', isInline: true, onClick: async () => setLook(look ? undefined : await run(processes, 'payload', { id })),
   }, look ? 'Hide payload' : 'Show payload (audited)');
-  const actions = h('div', { className: 'twinbox-row' }, link('audit', { ids: audited }, 'Its audit trail'), payloadButton);
+  const actions = isHere && h('div', { className: 'twinbox-row' }, link('audit', { ids: audited }, 'Its audit trail'), payloadButton);
   return h(ui.Card, { isCompact: true },
     h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
-      h(ui.CardTitle, { component: 'h2' }, h('code', null, event)),
-      orderingKey && h('small', null, 'Ordering key ', eventLink(orderingKey))),
+      h(ui.CardTitle, { component: 'h2' }, h('code', null, name ?? event), ' ', type && h(ui.Label, { variant: 'outline' }, type)),
+      h('small', null, topic && `Topic ${topic}. `, name !== event && `Id ${event}. `, orderingKey && 'Ordering key ', orderingKey && eventLink(orderingKey))),
     h(ui.CardBody, { className: 'twinbox-stack' },
       rows[0].changed && h(ui.Alert, {
-        variant: 'danger', isInline: true, title: 'Its row has changed', actionLinks: link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
+        variant: 'danger', isInline: true, title: 'Its row has changed', actionLinks: isHere && link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
       }, rows[0].changed),
       problemAlert(look?.problem),
       look?.result && (shown
         ? h('pre', { tabIndex: 0, 'aria-label': 'Payload and attributes' }, shown.payload, h('small', null, `Attributes: ${shown.attributes}`))
         : h('p', null, 'The payload is no longer stored.')),
-      rows.filter((row, i) => !inOutbox(row) || rows.findIndex(inOutbox) === i).map((row) => h(Progress, { key: `${row.consumer} ${row.stored_id}`, row }))));
+      rows.filter((row, i) => !inOutbox(row) || rows.findIndex(inOutbox) === i).map((row) => h(Progress, { key: `${row.consumer} ${row.stored_id}`, row, isHere }))));
 }
 
-/** @param {{row: Row}} props */
-function Progress({ row }) {
+/** @param {{row: Row, isHere: boolean}} props */
+function Progress({ row, isHere }) {
+  const isCancelled = row.state.startsWith('cancelled');
   const trouble = row.state.startsWith('dead') ? 'danger' : row.state.startsWith('failing') ? 'warning' : undefined;
   const id = React.useId();
   /** @type {(title: string, time: string | null, variant?: 'success' | 'danger' | 'warning' | 'info') => React.ReactNode} */
@@ -78,7 +83,7 @@ function Progress({ row }) {
   return h('section', { className: 'twinbox-progress' },
     h('div', null, h('h3', null, inOutbox(row) || !row.consumer ? 'All consumers' : row.consumer), stateLabel(row.state)),
     h('div', { className: 'twinbox-stack' },
-      h(ui.ProgressStepper, { 'aria-label': 'Progress' },
+      isCancelled ? h('p', null, `This scheduled event was cancelled at ${utc(row.discarded_at)}, and never emitted.`) : h(ui.ProgressStepper, { 'aria-label': 'Progress' },
         row.due_at ? step('Scheduled for', row.due_at, 'info') : step('Emitted', row.emitted_at, 'success'),
         inOutbox(row) && row.attempts ? step(`Rejected ${times}`, null, trouble) : step('Published', row.published_at, inOutbox(row) ? undefined : 'success'),
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')
@@ -89,6 +94,7 @@ function Progress({ row }) {
       row.next_attempt_at && h('p', null, `The next attempt is at ${utc(row.next_attempt_at)}.`),
       row.call_state && h('p', null, `Its call is ${row.call_state}.`, row.idempotency_key && !row.at_most_once
         && h(React.Fragment, null, ' Its idempotency key is ', h('code', null, row.idempotency_key), ', plus any suffix that call.camel.yaml adds.')),
-      row.repairs && h(RepairButtons, { failure: row, consumer: stored ? row.consumer : '', chosen: [stored ?? row.event] }),
-      row.discarded_at && h('p', null, link('audit', { ids: stored ?? row.event }, 'Who discarded it, and why'))));
+      row.repairs && !isHere && h('p', null, `To repair it, open the console of the topic ${row.topic}.`),
+      row.repairs && isHere && h(RepairButtons, { failure: row, consumer: stored ? row.consumer : '', chosen: [stored ?? row.event] }),
+      row.discarded_at && isHere && !isCancelled && h('p', null, link('audit', { ids: stored ?? row.event }, 'Who discarded it, and why'))));
 }

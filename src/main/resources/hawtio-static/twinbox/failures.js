@@ -24,6 +24,7 @@ export function Failures() {
       rowsTable('Failures', result.rows, {
         Count: (group) => h('strong', { className: 'twinbox-figure' }, number(group.count)),
         'Error, for example': (group) => link('failures', { group: group.group }, errorText(group.error || 'No error was recorded')),
+        'First event': (group) => group.event_key && eventLink(group.event_key),
         Where: where,
         State: state,
         'Holds back': (group) => group.holds_back > 0 && number(group.holds_back),
@@ -71,7 +72,8 @@ function Group({ id, failures }) {
         !failures.problem && loaded(members, (list) => h(React.Fragment, null,
           rowsTable('Messages of the group', rows, {
             Select: (row) => h(ui.Checkbox, { id: `tick-${row.id}`, 'aria-label': `Select ${row.key ?? row.id}`, isChecked: ticked.includes(row.id), onChange: () => tick(row) }),
-            Event: (row) => eventLink(row.key ?? storedId(row.id)),
+            Event: (row) => eventLink(row.key ?? storedId(row.id), row.event_key ?? undefined),
+            Type: (row) => row.type,
             'Ordering key': (row) => row.ordering_key && eventLink(row.ordering_key),
             'Idempotency key to look up': (row) => lookUp && !group.at_most_once && h('code', { className: 'twinbox-name' }, row.idempotency_key),
             Called: (row) => lookUp && h('time', null, utc(row.called_at ?? '')),

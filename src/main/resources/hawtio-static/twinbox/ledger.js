@@ -116,7 +116,7 @@ export function ChangedRows() {
   return result && total > 0 && h(ui.Card, { isCompact: true, className: 'twinbox-card', 'data-health': 'needs repair' },
     h(ui.CardHeader, { actions: { actions: link('operations', { run: 'changed-rows' }, 'List all'), hasNoOffset: true } },
       h(ui.CardTitle, { component: 'h2' }, `${plural(total, 'changed row')} ${total === 1 ? 'was' : 'were'} not sent`),
-      h('small', null, 'The event_key is known with another payload, so consumers still have the first one')),
+      h('small', null, 'An event_key was used again with another payload or due time, which had no effect')),
     h(ui.CardBody, { className: 'twinbox-stack' },
       h('p', { className: 'twinbox-row twinbox-keys' },
         result.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key))), total > SHOWN && `and ${number(total - SHOWN)} more`),

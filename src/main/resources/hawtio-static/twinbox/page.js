@@ -40,7 +40,7 @@ function Page() {
   }, [query, repair]);
   const processes = all.filter((process) => process.topic === topic);
   return h(Console.Provider, { value: { processes, changes, changed: () => setChanges((count) => count + 1), open } },
-    h(Views, { key: topic, topic, choose: (name) => setQuery({ topic: name }) }),
+    h(Views, { key: topic, topic, choose: (name) => setQuery({ topic: name, ...(query.has('for') && { for: String(query.get('for')) }) }) }),
     // Outside the views, because a repair takes its group away.
     repair && h(RepairDialog, { repair, close: () => open(undefined) }));
 }

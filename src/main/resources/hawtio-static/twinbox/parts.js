@@ -36,8 +36,8 @@ export const link = (view, query, ...text) => h(router.Link, { to: `/twinbox/${v
  */
 export const storedId = (id) => `stored:${id}`;
 
-/** @param {string} id */
-export const eventLink = (id) => link('events', { for: id }, h('code', { className: id.length > 40 ? '' : 'twinbox-name' }, id));
+/** @type {(id: string, name?: string) => ReactNode} */
+export const eventLink = (id, name = id) => link('events', { for: id }, h('code', { className: name.length > 40 ? '' : 'twinbox-name' }, name));
 
 /** @param {string} text */
 export const errorText = (text) => h('code', { className: 'twinbox-error' }, text);

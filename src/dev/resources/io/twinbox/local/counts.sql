@@ -1,6 +1,6 @@
 -- Counts the events of the local run. The last column is what Twinbox is still working on.
-SELECT (SELECT count(*) FROM pubsub_outbox) AS emitted,
-       (SELECT count(*) FROM pubsub_outbox_done) AS published,
+SELECT (SELECT count(*) FROM pubsub_outbox WHERE NOT is_cancelled) AS emitted,
+       (SELECT count(*) FROM pubsub_outbox_done WHERE was_scheduled IS NULL) AS published,
        ARRAY(SELECT (SELECT count(*) FROM transactional_inbox WHERE consumer = name)
                     - (SELECT count(*) FROM inbox_message WHERE consumer = name AND state = 'discarded')
              FROM unnest(:consumers) AS name) AS applied,

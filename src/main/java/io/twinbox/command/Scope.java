@@ -27,7 +27,10 @@ final class Scope {
 
   /** The statements of these need a topic. The other lists cover all topics without one. */
   private static final Set<String> FOR_EACH_TOPIC =
-      Set.of("overview", "per-minute", "produce-rejects", "produce-runs", "search");
+      Set.of("overview", "per-minute", "produce-rejects", "produce-runs");
+
+  /** The function outbox_keys_from may stop counting at this number. */
+  private static final int MANY_KEYS = 1000;
 
   private final SqlFile file;
   private final Environment settings;
@@ -97,6 +100,8 @@ final class Scope {
   String note(Result result, Map<String, String> arguments) {
     if (!file.isBuiltIn() || isForEachTopic()) {
       return null;
+    } else if (file.name().equals("search")) {
+      return describeSearch(result);
     } else if (isAlwaysWhole(file.name())) {
       return Selector.options(settings) == null || !file.fields().isEmpty()
           ? null
@@ -113,6 +118,23 @@ final class Scope {
     }
     return file.sql().contains(":source")
         ? "No topic is selected, so this may have missed something. Add --topic or --consumer."
+        : null;
+  }
+
+  private String describeSearch(Result result) {
+    String own = topic.isEmpty() ? "the consumer " + consumer : "the topic " + topic;
+    boolean isSelected = Selector.options(settings) != null;
+    if (result.rows().isEmpty()) {
+      return "Searched the ids, message keys and ordering keys of %s, and the beginnings of event keys in %s. Upper and lower case must match. If an event's payload has been deleted, or it is from 0.8.0 or earlier, give its whole event key."
+          .formatted(
+              (topic + consumer).isEmpty() ? "every topic" : own,
+              isSelected ? "only " + own : "every topic");
+    } else if (isSelected) {
+      return "This covers only %s. Without %s, it finds event keys in every topic."
+          .formatted(own, Selector.options(settings));
+    }
+    return result.total() >= MANY_KEYS && result.total() > result.rows().size()
+        ? "Even more event keys may have this beginning. Give more of the key."
         : null;
   }
 }

@@ -100,6 +100,8 @@ public final class StatementFit {
         statement.file(),
         statement.firstLine(),
         problem,
-        "Correct the statement, migrate the database, or grant the permission.");
+        problem.matches("permission denied for function outbox_discard\\w*")
+            ? "This is an operator's repair. To cancel a scheduled event, call outbox_cancel."
+            : "Correct the statement, migrate the database, or grant the permission.");
   }
 }

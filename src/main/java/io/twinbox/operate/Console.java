@@ -53,7 +53,7 @@ public class Console {
             "viewOnly",
             Viewer.isCurrentUser(),
             "showPayloads",
-            operations.showsPayloads() && !Viewer.isCurrentUser(),
+            operations.showsPayloads(),
             "operations",
             files.stream().map(Console::describe).toList()));
   }

@@ -37,8 +37,9 @@ public final class DiskBenchmark extends TwinboxTest {
     // A tenth is enough: nearly all of this table is rows, which have the same size.
     jdbc.update(
         """
-        INSERT INTO pubsub_outbox (id, topic_name, source, payload, attributes)
-        SELECT id, topic_name, source, convert_to(?, 'UTF8'), '{"event_type": "issued", "schema_version": "1"}'
+        INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes)
+        SELECT id, topic_name, source, 'INV-' || left(CAST(id AS text), 9) || '/issued', convert_to(?, 'UTF8'),
+               '{"event_type": "issued", "schema_version": "1"}'
         FROM pubsub_outbox_done
         LIMIT ?
         """,

@@ -29,7 +29,7 @@ class ChangedRowsTest extends CommandTestBase {
                 row.matches("outbox shop changed 2 needs repair .*: O-2, O-1\\..*accept-changed."));
     assertThat(rows("status", "name", "state", "count"))
         .contains("orders changed 2", "other changed 1");
-    assertThat(rows("search --for=O-1", "changed"))
+    assertThat(rows("search --for=event:O-1", "changed"))
         .singleElement()
         .asString()
         .contains("O-1, and was not sent");

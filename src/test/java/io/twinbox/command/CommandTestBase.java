@@ -40,13 +40,17 @@ abstract class CommandTestBase extends TwinboxTest {
     settings.put("topic.name", TOPIC);
   }
 
-  int run(String... arguments) {
+  StandardEnvironment environment() {
     StandardEnvironment environment = new StandardEnvironment();
     environment.getPropertySources().addFirst(new MapPropertySource("test", settings));
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
+    return environment;
+  }
+
+  int run(String... arguments) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    CommandLine line = Commands.line(environment, TwinboxApplication::run, null);
+    CommandLine line = Commands.line(environment(), TwinboxApplication::run, null);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(arguments);

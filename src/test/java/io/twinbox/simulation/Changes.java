@@ -30,6 +30,7 @@ final class Changes {
   /** What has to be done again if a restore undoes it. */
   final List<Drop> sinceBackup = new ArrayList<>();
 
+  final List<Integer> cancelledSinceBackup = new ArrayList<>();
   final List<Integer> erased = new ArrayList<>();
   final List<Pod> pausedForDiscards = new ArrayList<>();
 
@@ -67,6 +68,33 @@ final class Changes {
     world.story.tell(Kind.CHANGE_SETTING, "billing is deployed with %s.", machines.login);
   }
 
+  void cancel(int choice) {
+    List<Order> scheduled =
+        world.model.orders.stream()
+            .filter(order -> order.origin() == Model.Origin.SCHEDULE)
+            .toList();
+    if (scheduled.isEmpty()) {
+      return;
+    }
+    Order order = Run.pick(scheduled, choice / 2);
+    int number = order.number();
+    Duration untilDue = Duration.between(world.now(), order.at().plus(order.delay()));
+    if (choice % 2 == 1 && !untilDue.isNegative()) {
+      world.pass(untilDue.plusSeconds(1));
+    }
+    world.tick();
+    if (!machines.outbox.jdbc.queryForObject(
+        "SELECT outbox_cancel('orders', ?)", Boolean.class, Integer.toString(number))) {
+      world.story.tell("The service cannot cancel order %d.", number);
+      return;
+    }
+    world.story.tell(Kind.CANCEL, "The service cancels order %d.", number);
+    if (!erased.contains(number)) {
+      world.model.cancel(number);
+      cancelledSinceBackup.add(number);
+    }
+  }
+
   void discard(int choice) {
     List<Pod> consumers = machines.consumers.stream().filter(c -> !stored(c).isEmpty()).toList();
     if (!consumers.isEmpty()) {
@@ -92,6 +120,8 @@ final class Changes {
 
   /** A message that the restore has lost can only be discarded when it is stored again. */
   void repeatDuringHold() {
+    cancelledSinceBackup.forEach(
+        order -> operator.run(machines.orders, "outbox-discard --ids=event:" + order + COMMIT));
     for (Drop drop : sinceBackup) {
       if (drop.erase != null) {
         erase(drop);
@@ -117,6 +147,9 @@ final class Changes {
   }
 
   void forgetRepairs() {
+    cancelledSinceBackup.forEach(
+        order -> machines.consumers.forEach(c -> world.model.allow(c.name, order)));
+    cancelledSinceBackup.clear();
     sinceBackup.forEach(drop -> drop.consumers.forEach(c -> world.model.allow(c.name, drop.order)));
     sinceBackup.clear();
   }

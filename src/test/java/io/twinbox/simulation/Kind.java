@@ -61,6 +61,8 @@ enum Kind {
   RUN_OLD_REPAIR(Use.SOMETIMES, 3),
   PAUSE(Use.SOMETIMES, 1),
   RESUME(Use.SOMETIMES, 1),
+  /** The service cancels a scheduled order, sometimes just as it falls due. */
+  CANCEL(Use.SOMETIMES, 3),
   DISCARD(Use.SOMETIMES, 2),
   ERASE(Use.SOMETIMES, 1),
   REPUBLISH(Use.SOMETIMES, 1),

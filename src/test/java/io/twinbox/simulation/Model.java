@@ -71,7 +71,7 @@ final class Model {
 
   private record Outcome(Effect effect, int order) {}
 
-  static final String DROPPED = "was discarded or erased";
+  static final String DROPPED = "was cancelled, discarded or erased";
 
   /**
    * The days from each mail to the next. A reminder has the number of the mail before it + 1000.
@@ -108,6 +108,14 @@ final class Model {
   void discard(String consumer, int order) {
     discarded.add(new Case(consumer, order));
     forbid(consumer, order, DROPPED);
+  }
+
+  /** outbox_cancel has promised that the order has had no effect, and will have none. */
+  void cancel(int order) {
+    for (Effect effect : Effect.values()) {
+      excuse(effect.consumer, order);
+      forbidden.putIfAbsent(new Outcome(effect, order), DROPPED);
+    }
   }
 
   /** The order may or may not take effect. */

@@ -66,6 +66,7 @@ final class Restores {
     backup = world.now();
     machines.databases().forEach(Database::backUp);
     changes.sinceBackup.clear();
+    changes.cancelledSinceBackup.clear();
     changes.history = null;
     world.story.tell(Kind.BACK_UP, "A backup is taken at %s.", backup);
   }

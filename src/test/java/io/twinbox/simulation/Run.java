@@ -146,6 +146,7 @@ final class Run {
       case RUN_OLD_REPAIR -> operator.runOldRepair(choice);
       case PAUSE -> operator.pause(choice);
       case RESUME -> operator.resume(changes.pausedForDiscards);
+      case CANCEL -> changes.cancel(choice);
       case DISCARD -> changes.discard(choice);
       case ERASE -> changes.erase(choice);
       case REPUBLISH -> changes.republish(choice);

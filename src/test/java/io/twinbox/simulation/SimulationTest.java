@@ -160,6 +160,13 @@ class SimulationTest {
   }
 
   @Test
+  void aCancelledEventNeverComesAndAnEmittedOneIsNotCancelledAfterARestore() {
+    assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP CANCEL:1 DAYS_PASS FLOW RESTORE");
+    assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW RESTORE:288 CANCEL");
+    assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW RESTORE CANCEL");
+  }
+
+  @Test
   void aRestoreRepeatsNoCallOfAScheduledEvent() {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW DAYS_PASS RESTORE");

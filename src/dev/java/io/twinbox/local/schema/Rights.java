@@ -34,9 +34,12 @@ final class Rights {
 
   private static final String MISSING_RIGHTS =
       SqlResources.read("io/twinbox/local/schema/lacking-rights.sql");
+  private static final String ROLES = SqlResources.read("sql/schema/R__roles.sql");
+  private static final String NO_REPAIRS =
+      "Do not grant Twinbox's repairs to a handler, because they act on every topic. A handler may call outbox_put, outbox_schedule and outbox_cancel (docs/schedule.md).";
   private static final Pattern TWINBOX_ROLE = Pattern.compile("'(twinbox_\\w+)'");
 
-  private record Right(String privilege, String object) {}
+  private record Right(String privilege, String object, boolean isRepair) {}
 
   private final Path file;
   private final String role;
@@ -95,7 +98,7 @@ final class Rights {
                 .collect(joining())
             + ThrowawayServer.createRole(consumer)
             + ";GRANT twinbox_consume TO %s;".formatted(consumer)
-            + SqlResources.read("sql/schema/R__roles.sql"));
+            + ROLES);
   }
 
   /**
@@ -186,8 +189,8 @@ final class Rights {
       return new NamedParameterJdbcTemplate(session)
               .query(
                   MISSING_RIGHTS,
-                  Map.of("role", role, "error", error),
-                  (row, number) -> new Right(row.getString(1), row.getString(2)))
+                  Map.of("role", role, "error", error, "roles_script", ROLES),
+                  (row, number) -> new Right(row.getString(1), row.getString(2), row.getBoolean(3)))
               .stream()
               .filter(right -> !added.contains(right) && !reported.contains(right))
               .toList();
@@ -216,7 +219,9 @@ final class Rights {
                 file.toString(),
                 1,
                 "%s needs permissions that production lacks".formatted(who),
-                "Add: " + grants(added, ":\"consumer\"")));
+                added.stream().anyMatch(Right::isRepair)
+                    ? NO_REPAIRS
+                    : "Add: " + grants(added, ":\"consumer\"")));
       }
     }
   }

@@ -28,7 +28,9 @@ rights (name, object, privilege, is_held, rank) AS (
   FROM pg_proc
   WHERE oid >= 16384
 )
-SELECT privilege, object
+SELECT privilege, object,
+       -- Twinbox's own functions that a handler lacks belong to operators or to other processes.
+       privilege = 'EXECUTE' AND position(quote_literal(name) IN :roles_script) > 0 AS is_repair
 FROM rights, words
 WHERE NOT is_held AND strpos(text, ' ' || btrim(regexp_replace(name, '\W+', ' ', 'g')) || ' ') > 0
 ORDER BY object, rank, privilege

@@ -3,6 +3,7 @@ package io.twinbox.command.cli;
 import io.twinbox.command.cli.NamedFolders.Named;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.operate.SqlOperations;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ public final class Selector {
           "produce-clear-rejects",
           "produce-set-watermark");
 
-  private static final String OPTIONS = "selection.options";
+  private static final String OPTIONS = SqlOperations.SELECTION;
   private static final String START = "selection.start";
   private static final String IS_RECORDED = "selection.is-recorded";
 

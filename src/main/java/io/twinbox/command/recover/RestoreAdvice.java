@@ -29,6 +29,10 @@ final class RestoreAdvice {
     steps.add(
         "Repeat the discards, erasures and pauses that were made after the backup. To list them, run this in the old database:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
+    steps.add(
+        "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
+            // created_at is when a transaction began, and a cancellation is safe to repeat.
+            .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
   }
 
   void commit(String options) {

@@ -2,6 +2,7 @@ package io.twinbox.local.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.testing.Manual;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,5 +137,22 @@ class RightsTest extends ProjectWithSchema {
     file("business-grants.sql", "\\if :{?consumer}\n" + INSERT + "\\endif");
     assertThat(run(0, "test --strict"))
         .contains("note: ", "permissions are not checked", "\\if is not supported");
+  }
+
+  @Test
+  void aHandlerIsAdvisedToCancelInsteadOfRepairingAndItsTestCanExpectThat() throws IOException {
+    file("business-grants.sql", INSERT);
+    file(
+        "store.sql",
+        "SELECT outbox_discard(ARRAY[outbox_event_id('reminders', 'service', :#invoice_id)], 'paid')");
+    assertThat(run(1, "check --strict")).contains("outbox_cancel").doesNotContain("GRANT");
+
+    file("store.sql", "SELECT outbox_cancel('reminders', :#invoice_id || '/reminder-1')");
+    file("a.test.yaml", Manual.block("schedule", "Test a cancellation", "yaml"));
+    run(0, "check --strict");
+    assertPasses();
+
+    file("store.sql", "SELECT outbox_cancel('reminders', :#invoice_id)");
+    assertThat(run(1, "test")).contains("pubsub_outbox_cancelled");
   }
 }
