@@ -59,10 +59,11 @@ public final class Edition {
   /** Says what edition 0.9 would change for the folder's call and its query. */
   public static Stream<Finding> changes(Environment settings) {
     Path dir = TopicSettings.folder(settings);
+    boolean hasLimit = Folders.hasQuery(dir) && isSet(settings, "twinbox.produce.max-events");
     return Stream.of(
             Folders.hasCall(dir) ? "a request with a missing field is not sent" : "",
             Folders.hasCall(dir) ? "the local run calls nothing outside this machine" : "",
-            Folders.hasQuery(dir) ? "twinbox.produce.max-events also limits a backfill" : "")
+            hasLimit ? "twinbox.produce.max-events also limits a backfill" : "")
         .filter(change -> !change.isEmpty() && !includes(settings, V0_9))
         .map(
             change -> note(settings, "With twinbox.edition=0.9, " + change, "See docs/upgrade.md."))

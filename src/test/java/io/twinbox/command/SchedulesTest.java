@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.Pause;
+import io.twinbox.database.SqlResources;
 import io.twinbox.produce.ProduceTicks;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -105,6 +106,26 @@ class SchedulesTest extends TotalsTestBase {
     assertThat(
             jdbc.queryForList("SELECT result FROM reconcile_result WHERE scheduled", String.class))
         .containsExactly("balanced");
+  }
+
+  @Test
+  void aBackfillRunsWithoutThePermissionForTheAuditTrail() throws Exception {
+    jdbc.execute(SqlResources.read("sql/roles/create-roles.sql"));
+    jdbc.execute(SqlResources.read("sql/schema/R__roles.sql"));
+    jdbc.execute("CREATE ROLE backfiller LOGIN PASSWORD 'p' IN ROLE twinbox_produce");
+    topicFile("query.sql", QUERY);
+    row("C-1", "EUR", "1", null, daysAgo(1));
+
+    start(
+        "produce",
+        emulator(),
+        "twinbox.produce.until=" + now,
+        "twinbox.migrations=wait",
+        "spring.datasource.username=backfiller",
+        "spring.datasource.password=p");
+
+    assertThat(count("pubsub_outbox")).isOne();
+    assertThat(count("twinbox_audit")).isZero();
   }
 
   @Test
