@@ -139,7 +139,7 @@ public final class ProduceBenchmark extends TwinboxTest {
 
   /** Inserts the events of the last run again, with one statement. */
   private double limit() {
-    String columns = "id, topic_name, source, payload, attributes, ordering_key";
+    String columns = "id, topic_name, source, event_key, payload, attributes, ordering_key";
     jdbc.execute("DROP TABLE IF EXISTS same");
     jdbc.execute("CREATE TABLE same AS SELECT " + columns + " FROM pubsub_outbox ORDER BY seq");
     jdbc.execute("VACUUM ANALYZE same");
