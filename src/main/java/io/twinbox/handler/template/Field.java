@@ -8,19 +8,28 @@ import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
+import org.apache.camel.support.builder.ExpressionBuilder;
 
-/** A function that reads a field, such as <code>${body[lines][0][sku]}</code>. */
+/** A function that reads a header or a field, such as <code>${body[lines][0][sku]}</code>. */
 record Field(String source, Expression root, List<String> keys) {
 
   /** A field that is followed by {@code ?:} has a default. */
   private static final Pattern PATH =
       Pattern.compile(
-          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??\\[[^\\]$]+])+)[^{}]*}(?!.* \\?: )");
+          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+)[^{}]*}(?!.* \\?: )");
 
-  private static final Pattern KEY = Pattern.compile("\\[['\"]?(.*?)['\"]?]");
+  private static final Pattern HEADER = Pattern.compile("\\$\\{headers?[.:]([\\w-]+)}(?!.* \\?: )");
+
+  private static final Pattern KEY =
+      Pattern.compile("(?:\\[|\\.get\\()['\"]?(.*?)['\"]?[\\])](?=[?.\\[]|$)");
 
   /** Returns null for any other function. */
   static Field of(CamelContext camel, String function) {
+    Matcher header = HEADER.matcher(function);
+    if (header.lookingAt()) {
+      return new Field(
+          header.group(), ExpressionBuilder.headersExpression(), List.of(header.group(1)));
+    }
     Matcher path = PATH.matcher(function);
     if (!path.lookingAt()) {
       return null;
@@ -34,6 +43,9 @@ record Field(String source, Expression root, List<String> keys) {
   /** An explicit null is a value. Camel itself reports an index that is out of range. */
   boolean isMissing(Exchange exchange) {
     Object value = root.evaluate(exchange, Object.class);
+    if (value == null) {
+      return true;
+    }
     for (String key : keys) {
       if (value instanceof Map<?, ?> fields) {
         if (!fields.containsKey(key)) {

@@ -37,6 +37,9 @@ class MissingFieldsTest extends CallRouteFixture {
           ${body[an amount]}      | setBody: {simple: "${map(a, ${uppercase(FIELD)})}"}
           ${long:body[amout]}     | setBody: {simple: "${list(1, FIELD)}"}
           ${variable.order[id]}   | setHeader: {name: CamelHttpPath, simple: "/a-FIELD"}
+          ${body.get('amout')}    | setBody: {simple: "${map(a, FIELD)}"}
+          ${variable.odrer[name]} | setBody: {simple: "${map(a, FIELD)}"}
+          ${header.Idempotency}   | setHeader: {name: Idempotency-Key, simple: "FIELD/charge"}
           ${body[id]}             | setVariable: {name: html, simple: "<p>FIELD</p>"}
           """)
   void aRequestWithAMissingFieldIsSentOnlyIfTheFieldIsOptional(String field, String step) {
