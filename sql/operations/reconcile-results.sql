@@ -5,5 +5,6 @@ SELECT checked_at, consumer, name, result, differing, since, until, scheduled, g
        count(*) OVER () AS rows_without_limit
 FROM reconcile_result
 WHERE consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)) OR starts_with(consumer, :topic || '/')
+   OR :topic = '' AND :consumer = ''
 ORDER BY checked_at DESC
 LIMIT :limit

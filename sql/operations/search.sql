@@ -71,7 +71,8 @@ newest AS (
 )
 SELECT coalesce(event_key, event_id) AS name, type,
        coalesce((outbox_origin(n.event)).topic_name, nullif(:topic, ''), (SELECT min(value) FROM twinbox_name WHERE setting = 'topic.name' AND used_by = n.consumer), '') AS topic,
-       n.consumer, CASE WHEN is_cancelled THEN 'cancelled in the outbox' ELSE state END AS state, waits_for, at,
+       n.consumer, CASE WHEN is_cancelled THEN 'cancelled in the outbox' ELSE state END AS state, waits_for,
+       coalesce(applied_at, discarded_at, last_failed_at, CASE state WHEN 'scheduled in the outbox' THEN due_at ELSE at END) AS at,
        CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
        applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
        n.id AS stored_id, event_key,

@@ -29,6 +29,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
        coalesce(dead_letter.key, CAST(dead_letter.id AS text), CAST(dead_event.id AS text)),
        CASE
          WHEN l.state = 'discarded' AND l.call_state IN ('carried out', 'unknown') THEN 'discarded after a call'
+         WHEN d.discard_reason IS NOT NULL AND c.refused_due_at IS NOT NULL THEN 'changed'
          WHEN d.discard_reason IS NOT NULL AND q.seq IS NULL OR l.state = 'discarded' THEN 'discarded'
          WHEN coalesce(i.consumer, l.consumer) IS NOT NULL AND coalesce(o.id, d.id, s.id) IS NULL THEN 'not in the outbox'
          WHEN i.consumer IS NOT NULL OR l.state = 'applied' THEN 'applied'

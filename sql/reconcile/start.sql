@@ -18,6 +18,7 @@ topic AS (
 SELECT (TABLE consumer) AS consumer_start,
        greatest((TABLE late), beginning, CASE WHEN NOT :has_query OR beginning IS NULL THEN CAST(:produce_from AS timestamptz) END, 'epoch') AS origin,
        beginning IS NOT NULL AS has_source, :is_held OR twinbox_is_held('') AS is_held,
+       cardinality(CAST(:first_keys AS text[])) > 0 AS has_received,
        -- A consumer's own database does not have the topic's outbox.
        beginning IS NOT NULL OR EXISTS (SELECT FROM pubsub_outbox WHERE topic_name = :topic)
                              OR EXISTS (SELECT FROM pubsub_outbox_scheduled WHERE topic_name = :topic)

@@ -58,7 +58,7 @@ function Event({ rows }) {
       h('small', null, topic && `Topic ${topic}. `, name !== event && `Id ${event}. `, orderingKey && 'Ordering key ', orderingKey && eventLink(orderingKey))),
     h(ui.CardBody, { className: 'twinbox-stack' },
       rows[0].changed && h(ui.Alert, {
-        variant: 'danger', isInline: true, title: 'Its row has changed', actionLinks: isHere && link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
+        variant: 'danger', isInline: true, title: 'Its event key was used again', actionLinks: isHere && link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
       }, rows[0].changed),
       problemAlert(look?.problem),
       look?.result && (shown

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,11 @@ final class SqlCommand implements Callable<Integer> {
         } else {
           out.println("Rows changed: " + statement.getUpdateCount());
         }
+      }
+      for (SQLWarning warning = statement.getWarnings();
+          warning != null;
+          warning = warning.getNextWarning()) {
+        spec.commandLine().getErr().println(warning.getMessage());
       }
     }
     return 0;

@@ -42,7 +42,7 @@ final class ReconciledFolder implements AutoCloseable {
   /** What has kept the folder from being reconciled, or null. */
   String error;
 
-  /** Whether the query has returned no row, although the topic has events in the span. */
+  /** Whether there are events, but the query or the outbox had nothing to compare them with. */
   boolean readNothing;
 
   private final String program;
@@ -111,6 +111,7 @@ final class ReconciledFolder implements AutoCloseable {
   }
 
   private void recordEvents(TotalsReconciler ledger, Instant end) {
+    readNothing |= settled.is("has_received") && !settled.is("has_outbox");
     if (needsRepair()) {
       String faults = "Some events need a repair. Run reconcile in this folder to see which.";
       ledger.recordEvents(Balance.Result.FAILED, error == null ? faults : error, end);

@@ -180,6 +180,18 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  @Tag("slow")
+  void reconcileAcceptsACancelledEventUntilItsKeyIsUsedAgain() {
+    neverRestored();
+    jdbc.execute(schedule("1 day") + ";" + CANCEL);
+    assertThat(run("reconcile", "--final")).as("%s", out).isZero();
+
+    jdbc.execute(schedule("2 days"));
+    assertThat(run("reconcile")).isOne();
+    assertThat(out.toString()).contains("accept-changed");
+  }
+
+  @Test
   void whatASerializableTransactionCannotSeeIsReportedWhenItIsDue() throws SQLException {
     neverRestored();
     jdbc.execute(PUT);

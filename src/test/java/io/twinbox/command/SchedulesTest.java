@@ -133,6 +133,8 @@ class SchedulesTest extends TotalsTestBase {
     Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
     Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
     runConsumerSince(daysAgo(10));
+    jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'from another outbox')");
+    assertThat(reconcile("--scheduled")).as("%s", out).isEqualTo(4);
     published("applied", daysAgo(3), true);
     assertThat(reconcile("--scheduled")).as("%s", out).isZero();
     assertThat(rows("overview --consumer=ledger", "state")).contains("no faults");
