@@ -23,6 +23,8 @@ class ProduceTest extends ProduceFixture {
     run();
     run();
     assertThat(queued()).hasSize(25);
+    assertThat(count("pubsub_outbox WHERE id = outbox_event_id(topic_name, source, event_key)"))
+        .isEqualTo(25);
 
     // Published, and their payloads deleted by retention.
     jdbc.execute("TRUNCATE pubsub_outbox_queue");

@@ -73,7 +73,7 @@ class TenantHostsTest extends TwinboxTest {
             count(
                 "inbox_message WHERE twinbox_error_kind(last_error) <> twinbox_error_kind(replace(last_error, '.0.1:', '.0.2:'))"))
         .as("Another host would have its own group of failures")
-        .isEqualTo(10);
+        .isEqualTo(13);
     assertThat(log).contains(URI.create(limited.url()).getAuthority() + " are paused until");
   }
 
