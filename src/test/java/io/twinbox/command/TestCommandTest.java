@@ -600,7 +600,8 @@ class TestCommandTest {
   }
 
   @Test
-  void aRehearsalNoticesAnotherDelayOfAnEventThatIsScheduledAlready() throws IOException {
+  void aRehearsalNoticesAnotherDelayOrACancellationOfAnEventThatIsScheduledAlready()
+      throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     String schedule =
         "SELECT outbox_schedule('reminders', 'x', event_key => 'r', due_at => now() + interval '3 days')";
@@ -616,6 +617,11 @@ class TestCommandTest {
 
     Files.writeString(edited.resolve("reserve.sql"), schedule.replace("3 days", "5 days"));
     assertThat(run("rehearse", edited.toString())).isOne();
+
+    Files.writeString(
+        edited.resolve("reserve.sql"), schedule + ", outbox_cancel('reminders', 'r')");
+    assertThat(run("rehearse", edited.toString())).isOne();
+    assertThat(out.toString()).contains("pubsub_outbox_cancelled");
   }
 
   @Test
