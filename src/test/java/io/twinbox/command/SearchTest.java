@@ -31,6 +31,9 @@ class SearchTest extends HeldDatabaseTestBase {
             "INV-77/reminder-1 reminders null cancelled in the outbox",
             "INV-77/reminder-2 reminders null scheduled in the outbox",
             "INV-77:payout payouts bank applied");
+    assertThat(rows("search --for=INV-77/reminder-2", "at"))
+        .hasSize(1)
+        .isEqualTo(rows("search --for=INV-77/reminder-2", "due_at"));
     assertThat(rows("search --for=INV-7")).hasSize(5);
     assertThat(rows("search --for=INV-77 --topic=reminders")).hasSize(2);
     assertThat(rows("search --for=event:INV-77")).isEmpty();
