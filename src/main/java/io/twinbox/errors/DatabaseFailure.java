@@ -7,11 +7,10 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /**
- * Why there is no connection to the database: first what the server or the driver said, then what
- * to do about it.
+ * Explains a failed database connection: the error from the server or driver, and how to fix it.
  *
- * @param cause names the database; without the URL's parameters, which may hold a password
- * @param advice null if the cause says enough, or if the failure is not about the connection
+ * @param cause the database's URL (without parameters, which may hold a password) and the error
+ * @param advice the fix, or null if the error explains itself or is not a connection error
  */
 public record DatabaseFailure(String cause, String advice) {
 
@@ -23,7 +22,7 @@ public record DatabaseFailure(String cause, String advice) {
       "Connect to PostgreSQL itself, or set `pool_mode = session` in PgBouncer. "
           + CLOUD_SQL_POOLER;
 
-  /** Matched against the SQL state and the message, which is in the server's language. */
+  /** Advice for known errors, matched by SQL state and by message, which may not be in English. */
   private enum Advice {
     SHARED_SESSION(SqlState.SHARED_SESSION, USE_SESSION_MODE),
     POOLER(
@@ -107,7 +106,6 @@ public record DatabaseFailure(String cause, String advice) {
     return environment.getProperty("spring.datasource.password", "").matches("(?s).*\\R.*");
   }
 
-  /** In one line. */
   @Override
   public String toString() {
     return advice == null ? cause : "%s. %s".formatted(cause.replaceFirst("\\.$", ""), advice);

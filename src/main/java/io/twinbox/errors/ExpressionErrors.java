@@ -12,8 +12,8 @@ import org.apache.camel.component.bean.ParameterBindingException;
 import org.apache.camel.language.bean.RuntimeBeanExpressionException;
 
 /**
- * Describes Camel's expression errors, whose messages can quote a whole payload. They are
- * recognised by type, so if Camel rewords one, detail is lost but no value leaks.
+ * Describes Camel's expression errors without their messages, which can quote a whole payload. The
+ * errors are recognised by type, so if Camel rewords a message, detail is lost but no value leaks.
  */
 final class ExpressionErrors {
 
@@ -25,11 +25,11 @@ final class ExpressionErrors {
 
   private ExpressionErrors() {}
 
-  /** Returns nothing if it is another kind of error. */
+  /** Describes an expression error, or returns empty for any other kind of exception. */
   static Optional<String> describe(Throwable exception) {
     Throwable root = Throwables.getRootCause(exception);
     String text = null;
-    // The innermost one is the most specific.
+    // The innermost cause is the most specific, so the last match wins.
     for (Throwable cause : Throwables.getCausalChain(exception)) {
       if (cause instanceof MethodNotFoundException e) {
         text = "A %s has no method `%s`%s".formatted(type(e.getBean()), e.getMethodName(), REMEDY);

@@ -2,25 +2,25 @@ package io.twinbox.errors;
 
 import java.time.Duration;
 
-/** Ends an attempt to apply a message, and says when to make the next. Its text is safe to log. */
+/** Fails an attempt to apply a message, and says when to retry. The error text is safe to log. */
 public final class RetryException extends RuntimeException {
 
-  /** When a stored message is tried again. Only {@link #COUNTED} uses up one of its attempts. */
+  /** When to retry a stored message. Only {@link #COUNTED} counts towards its limit of attempts. */
   public enum Retry {
-    /** Nothing has failed: as soon as it is the first of its ordering key. */
+    /** The message is only held back. Try it as soon as it is the first of its ordering key. */
     IN_TURN(0),
-    /** Within half a second, however often it has failed. */
+    /** Retry within half a second, however often the message has failed. */
     AT_ONCE(1),
-    /** Within 6 seconds. */
+    /** Retry within 6 seconds. */
     SOON(3),
-    /** Within 24 seconds. */
+    /** Retry within 24 seconds. */
     SHORT_BACKOFF(4),
     BACKOFF(Integer.MAX_VALUE),
     COUNTED(Integer.MAX_VALUE),
-    /** When an operator has decided. */
+    /** Do not retry. The message becomes a dead letter, which an operator has to deal with. */
     NEVER(Integer.MAX_VALUE);
 
-    /** The backoff grows with the failures of a message, up to this many. */
+    /** The number of failures after which a message's backoff stops growing. */
     public final int maxFailures;
 
     Retry(int maxFailures) {

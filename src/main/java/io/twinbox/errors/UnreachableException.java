@@ -1,8 +1,8 @@
 package io.twinbox.errors;
 
 /**
- * A command cannot reach a database. It has no cause, because that would bring advice about
- * SPRING_DATASOURCE_URL.
+ * Thrown when a command cannot reach a database. The original exception is not attached as the
+ * cause, because it would trigger misleading advice about SPRING_DATASOURCE_URL.
  */
 public final class UnreachableException extends RuntimeException {
 

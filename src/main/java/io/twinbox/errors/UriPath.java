@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The topic's folder as part of an endpoint's URI, where characters such as % and ? have a meaning.
- * Percent-encoding would not do, because Camel decodes some URIs several times.
+ * Escapes a folder's path for use in an endpoint URI, where characters such as % and ? are special.
+ * Percent-encoding would not work, because Camel decodes some URIs several times.
  */
 public final class UriPath {
 

@@ -25,8 +25,8 @@ import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.PreparedStatementCreator;
 
 /**
- * Camel's SQL component, in which an UPDATE has to change a row. It asks the driver, because
- * Camel's headers add up a batch, and count a returned NULL as no row.
+ * Extends Camel's SQL component so that an UPDATE fails if it changes no row. Row counts come from
+ * the JDBC driver, because Camel's headers sum up a batch, and count a returned NULL as no row.
  */
 @Component("sql")
 final class CheckedUpdates extends SqlComponent {
@@ -51,7 +51,10 @@ final class CheckedUpdates extends SqlComponent {
     return super.createEndpoint(uri, remaining, parameters);
   }
 
-  /** Applies the rule to a step whose statement has been read. Before 0.9, check prints a note. */
+  /**
+   * Makes the step fail if its UPDATE changes no row. Before edition 0.9, only adds a note for the
+   * {@code check} command. The step's SQL must already be loaded into the endpoint.
+   */
   void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
     List<Boolean> isUpdate =
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
@@ -69,7 +72,7 @@ final class CheckedUpdates extends SqlComponent {
       return;
     }
     if (sql.getOutputType() == SqlOutputType.StreamList) {
-      // Camel would not use the template for a stream.
+      // For a stream, Camel would bypass the JdbcTemplate that checks row counts, so use a list.
       sql.setOutputType(SqlOutputType.SelectList);
     }
     JdbcTemplate plain = sql.getJdbcTemplate();
@@ -83,7 +86,7 @@ final class CheckedUpdates extends SqlComponent {
                 statement -> {
                   T result =
                       camel.doInPreparedStatement(isUpdate.get(0) ? watched(statement) : statement);
-                  // Camel reads only the result of a step's first statement.
+                  // Camel reads only the first statement's result, so check the remaining results.
                   for (boolean needsRow : isUpdate.subList(1, isUpdate.size())) {
                     statement.getMoreResults();
                     failIf(needsRow && hasNoRow(statement));

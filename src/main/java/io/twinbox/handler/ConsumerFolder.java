@@ -31,10 +31,10 @@ import org.apache.camel.model.ToDefinition;
 import org.springframework.core.env.Environment;
 
 /**
- * A consumer's routes, and the files and settings that they use. Production, a reload and the
- * commands all read it, {@link #guard} it and {@link #start} it.
+ * A consumer's routes, and the files and settings that the routes use. Startup, reloads and
+ * commands all create an instance, validate it with {@link #guard}, and then call {@link #start}.
  *
- * <p>It is also the Spring event that announces routes which are about to start.
+ * <p>An instance is also published as a Spring event just before its routes start.
  */
 public final class ConsumerFolder {
 
@@ -51,15 +51,15 @@ public final class ConsumerFolder {
   private final List<Statement> statements = new ArrayList<>();
 
   /**
-   * Reads the folder. Its mistakes are reported by {@link #guard}.
+   * Parses the folder's route files. Errors are collected, and thrown later by {@link #guard}.
    *
-   * @param camel has been set up by {@link TopicCamel}
+   * @param camel a context that {@link TopicCamel} has set up
    */
   public ConsumerFolder(CamelContext camel, Path dir) {
     this.camel = camel;
     this.dir = dir;
     NumericSimpleLanguage.requireActive(camel);
-    // First, so that their beans do not replace those of the own files.
+    // Parse additional route files first, so their beans cannot replace the handler's or call's.
     further = new FurtherFiles(camel, dir);
     for (RouteFile kind : RouteFile.values()) {
       Path file = dir.resolve(kind.fileName);
@@ -78,7 +78,7 @@ public final class ConsumerFolder {
     return parts.values().stream().flatMap(part -> of.apply(part).stream()).distinct().toList();
   }
 
-  /** Returns call.camel.yaml and then the further files that it uses, or nothing without a call. */
+  /** Returns call.camel.yaml and then the route files it uses, or nothing if there is no call. */
   public List<RouteSource> callRoutes() {
     return Stream.ofNullable(parts.get(RouteFile.CALL))
         .flatMap(call -> call.files().stream())
@@ -86,12 +86,11 @@ public final class ConsumerFolder {
         .toList();
   }
 
-  /** Returns the routes that the call reaches, or nothing without a call. */
   public List<RouteDefinition> callDefinitions() {
     return parts.containsKey(RouteFile.CALL) ? parts.get(RouteFile.CALL).routes() : List.of();
   }
 
-  /** Returns the route at which the handler starts, in a folder that has been guarded. */
+  /** Returns the handler's entry route. Requires that {@link #guard} has validated the folder. */
   public RouteDefinition handlerDefinition() {
     return parts.get(RouteFile.HANDLE).routes().stream()
         .filter(route -> Steps.entry(route, camel).equals(RouteFile.HANDLE.entry))
@@ -99,7 +98,6 @@ public final class ConsumerFolder {
         .orElseThrow();
   }
 
-  /** Returns the statements that {@link #guard} has checked. */
   public List<Statement> statements() {
     return statements;
   }
@@ -108,15 +106,15 @@ public final class ConsumerFolder {
     return camel;
   }
 
-  /** Returns the other files that may shape the requests of a folder that has a call. */
+  /** Returns the templates and jars that can affect the call's requests. The call must exist. */
   public List<Path> callFiles() {
     return Stream.concat(parts.get(RouteFile.CALL).templates().stream(), Folders.jars(dir).stream())
         .toList();
   }
 
   /**
-   * Returns the texts outside its YAML in which a guarded call can name settings: its statements,
-   * its templates, and its steps in Java. The guard has put Camel's own templates into the steps.
+   * Returns the texts besides the YAML in which the call can refer to settings: SQL files,
+   * templates and steps written in Java. Run {@link #guard} first, which inlines Camel's templates.
    */
   public List<String> otherCallTexts() {
     List<String> texts = new ArrayList<>();
@@ -129,14 +127,13 @@ public final class ConsumerFolder {
     for (ParsedFile file : parts.get(RouteFile.CALL).files()) {
       for (Path named : file.mentioned()) {
         String text = TopicFile.beginning(named);
-        // In a template of another language, {{name}} is not a setting.
+        // In a template file, {{name}} may be another template language's syntax, so ignore it.
         texts.add(Folders.name(named).endsWith(".sql") ? text : text.replace("{{", ""));
       }
     }
     return texts;
   }
 
-  /** Returns the files that the routes are in, and those that they name. */
   List<Path> files() {
     return all(ReachableRoutes::files).stream()
         .flatMap(file -> Stream.concat(Stream.of(file.path()), file.mentioned().stream()))
@@ -152,7 +149,10 @@ public final class ConsumerFolder {
     return settings;
   }
 
-  /** Camel would miss some, such as a service's password, only when a message needs them. */
+  /**
+   * Fails at startup if a setting is missing. Camel would notice some missing settings, such as a
+   * service's password, only when a message needs them.
+   */
   void requireSettings(Environment environment) {
     throwIfAny(
         settings().stream()
@@ -164,7 +164,7 @@ public final class ConsumerFolder {
     }
   }
 
-  /** For check and test, which need none of the passwords in a call's URIs. */
+  /** Sets dummy values for unset passwords in the call's URIs, which check and test do not need. */
   public void standInForSecrets() {
     callRoutes().stream()
         .flatMap(file -> SECRET.matcher(file.text()).results())
@@ -173,17 +173,17 @@ public final class ConsumerFolder {
         .forEach(name -> camel.getPropertiesComponent().addOverrideProperty(name, name));
   }
 
-  /** Reports a call that would go to an address which other consumers may get too. */
+  /** Reports a call that gets its address from PROVIDER_URL, which other consumers may share. */
   public Optional<Finding> sharedProvider(Environment environment) {
     boolean isUsed = settings().stream().anyMatch(use -> use.name().equals(Edition.PROVIDER));
     return isUsed ? Edition.sharedProvider(environment) : Optional.empty();
   }
 
   /**
-   * Throws everything that is wrong with the routes, or returns the warnings.
+   * Validates the routes. Throws one exception with all errors, or returns the warnings.
    *
-   * @param dataSource the one whose transaction holds the message's key
-   * @param database parses the statements; null if there is none to ask
+   * @param dataSource the data source of the transaction that writes the message key to the inbox
+   * @param database the connection that parses the SQL, or null if no database is available
    */
   public List<Finding> guard(DataSource dataSource, Connection database) {
     List<Finding> warnings = new ArrayList<>(Jars.findVersionMismatches(camel, dir));
@@ -203,7 +203,8 @@ public final class ConsumerFolder {
             Finding.at(route.getInput(), problem.formatted(route.getId()), "Choose another id."));
       }
     }
-    // A file that cannot be read matters only if a route is missing, and may then be the cause.
+    // An invalid additional route file is only a warning, unless there are other errors: it may
+    // explain why a route is missing.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
     warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
@@ -214,14 +215,17 @@ public final class ConsumerFolder {
     return parts.containsKey(kind) && parts.get(kind).routes().contains(route);
   }
 
-  /** Adds the guarded routes to Camel, in place of those that were loaded before. */
+  /** Adds the validated routes to Camel, replacing the consumer's previously loaded routes. */
   public void start() {
     ReadableIds.assign(camel, all(ReachableRoutes::routes), !mayReadRouteId());
     GuardedSteps.removeRoutes(camel);
     all(ReachableRoutes::files).forEach(file -> file.addTo(camel, all(ReachableRoutes::routes)));
   }
 
-  /** An id such as route1 may then be part of an idempotency key, which must never change. */
+  /**
+   * Returns whether a route might read its own id. A generated id such as route1 could then be part
+   * of an idempotency key, which must never change, so the routes must not be renamed.
+   */
   private boolean mayReadRouteId() {
     return (Folders.hasCall(dir) && !Folders.jars(dir).isEmpty())
         || files().stream()
@@ -229,7 +233,7 @@ public final class ConsumerFolder {
             .anyMatch(text -> text.contains("routeId") || text.contains("RouteId"));
   }
 
-  /** For a command: also starts Camel, which only then builds the routes. */
+  /** Adds the routes and starts Camel. Commands need both, as Camel builds routes only on start. */
   public void startWithCamel() {
     start();
     try {

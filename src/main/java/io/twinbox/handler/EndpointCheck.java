@@ -28,11 +28,11 @@ import org.apache.camel.support.EndpointHelper;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
 /**
- * Checks and configures the endpoints that a handler's steps send to, and their statements.
+ * Checks and configures the endpoints of a handler's or a call's steps, including their SQL.
  *
- * @param entries where the routes of the handler or the call start, as {@code direct:handle}
- * @param dataSource the one whose transaction holds the message's key
- * @param database parses the statements; null if there is none to ask
+ * @param entries the URIs at which the routes start, such as {@code direct:handle}
+ * @param dataSource the data source of the transaction that writes the message key to the inbox
+ * @param database the connection that parses the SQL, or null if no database is available
  */
 record EndpointCheck(
     RouteFile file,
@@ -44,22 +44,22 @@ record EndpointCheck(
     List<Finding> warnings,
     List<Statement> statements) {
 
-  /** A statement in the URI of a step that also has the parameter {@code query}. */
+  /** Matches a URI that has both an inline SQL statement and a {@code query} option. */
   private static final Pattern SECOND_STATEMENT =
       Pattern.compile("sql:[^?]+\\?(.*&)?query=.*", Pattern.DOTALL);
 
-  /** In an inline statement, Camel takes what follows a question mark for options. */
+  /** Matches a question mark in inline SQL, which Camel would misread as the start of options. */
   private static final Pattern QUESTION_MARK =
       Pattern.compile("sql:[^?]*(\\?(?![\\w.-]+=|$)|[=<>(,]\\s*\\?).*", Pattern.DOTALL);
 
   private static final Pattern ONE_QUERY =
       Pattern.compile("(?i)[\\s(]*(SELECT|WITH|VALUES|TABLE)\\b[^;]*");
 
-  /** Headers that have to be the same when a request is repeated. */
+  /** Matches the names of headers that must not change when a request is retried. */
   private static final Pattern PART_OF_REQUEST =
       Pattern.compile("(?i)^(Camel|Host$|Content-(Type|Length|Encoding)$)|" + Texts.KEY_NAME);
 
-  /** Steps that may come between a `jdbc` step and the `setBody` with its statement. */
+  /** The steps allowed between a `setBody` that sets SQL and the `jdbc` step that runs the SQL. */
   private static final Set<String> KEEP_BODY =
       RouteFile.words(
           "log removeHeader removeHeaders setHeader setHeaders setProperty setVariable");
@@ -136,7 +136,7 @@ record EndpointCheck(
     }
   }
 
-  /** Rejects what a {@link LookupStep} would ignore or cannot run. */
+  /** Rejects a call's `sql` step if {@link LookupStep} would ignore an option or cannot run it. */
   private void checkLookup(ProcessorDefinition<?> step, SqlEndpoint sql) {
     if (!(step instanceof ToDefinition to)
         || to.getVariableSend() != null
@@ -174,22 +174,23 @@ record EndpointCheck(
   }
 
   private static void configure(JdbcEndpoint jdbc) {
-    // It would commit after its statement.
+    // Stop the `jdbc` step from committing the message's transaction after its statement.
     jdbc.setResetAutoCommit(false);
     jdbc.setPrepareStatementStrategy(new JdbcValues());
   }
 
   private void configure(SqlEndpoint sql) {
     if (sql.getOutputType() == SqlOutputType.StreamList) {
-      // It would read on a connection of its own, which does not see the message's changes.
+      // Stream within the message's transaction: a new connection would not see its changes.
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     }
     sql.setPrepareStatementStrategy(new SqlParameterBinder('#'));
-    // The binder counts them itself. With 0, Camel would ask PostgreSQL for every message.
+    // Any count but 0 stops Camel from asking PostgreSQL for the number of parameters on every
+    // message. SqlParameterBinder counts the parameters itself.
     sql.setParametersCount(1);
   }
 
-  /** Camel would replace each # with ?, in literals and operators too. */
+  /** Creates an SQL endpoint that keeps each #, which Camel would turn into ? even in literals. */
   private Endpoint sqlEndpoint(String uri) throws Exception {
     SqlComponent component = camel.getComponent("sql", SqlComponent.class);
     boolean before = component.isUsePlaceholder();
@@ -253,15 +254,15 @@ record EndpointCheck(
       warnings.addAll(statement.warnings());
       warnings.addAll(statement.quotedSettings(camel));
       statements.add(statement);
-      // What was checked is what runs.
+      // Make the endpoint run exactly the SQL text that was just checked.
       sql.setQuery(statement.placeholders().sql());
     }
   }
 
   /**
-   * Checks the statement that a step takes from the body: the message must not choose it.
+   * Checks a step that runs the body as SQL. The SQL must be constant, to prevent SQL injection.
    *
-   * @param parameters whether it has any; otherwise the driver leaves a question mark as it is
+   * @param parameters whether the step binds parameters; if not, a question mark is literal SQL
    */
   private void checkBody(ProcessorDefinition<?> step, char mark, boolean parameters)
       throws Exception {

@@ -15,7 +15,7 @@ final class FurtherFiles {
 
   final List<ParsedFile> parsed = new ArrayList<>();
 
-  /** Those of the files that cannot be used. */
+  /** The errors in route files that are invalid or use unsupported features. */
   final List<Finding> mistakes = new ArrayList<>();
 
   FurtherFiles(CamelContext camel, Path dir) {
@@ -35,7 +35,6 @@ final class FurtherFiles {
         .toList();
   }
 
-  /** Reports what neither the handler nor the call uses. */
   List<Finding> unused(List<ParsedFile> usedFiles, List<RouteDefinition> usedRoutes) {
     List<Finding> warnings = new ArrayList<>();
     for (ParsedFile file : parsed) {

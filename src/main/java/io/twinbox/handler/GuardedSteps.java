@@ -24,13 +24,13 @@ import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.support.CamelContextHelper;
 import org.apache.camel.support.processor.DelegateAsyncProcessor;
 
-/** Makes each step of a consumer's route a {@link GuardedStep}, for whichever parts reach it. */
+/** Wraps each step of a route in a {@link GuardedStep}, for use by the handler, call or both. */
 record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrategy {
 
   private static final Pattern SQL_FILE =
       Pattern.compile("sql:.*?\\bfile:(?:[^?&]*/)?([^?&/]+\\.sql)\\b");
 
-  /** Removes the consumer's routes, which are there if its folder was loaded before. */
+  /** Removes any routes that an earlier load of the consumer's folder added to Camel. */
   static void removeRoutes(CamelContext camel) {
     ModelCamelContext model = (ModelCamelContext) camel;
     for (RouteDefinition route : List.copyOf(model.getRouteDefinitions())) {

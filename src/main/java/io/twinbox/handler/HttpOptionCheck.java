@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.apache.camel.LineNumberAware;
 import org.apache.camel.component.http.HttpEndpoint;
 
-/** Finds options of an HTTP step that Camel ignores, or sends to the service, without a word. */
+/** Finds options of an HTTP step that Camel would silently ignore or send to the service. */
 final class HttpOptionCheck {
 
   private static final Pattern MEANT_AS_OPTION =

@@ -20,19 +20,18 @@ import org.apache.camel.spi.OnCamelContextStopped;
 import org.apache.camel.support.LifecycleStrategySupport;
 import org.apache.camel.util.IOHelper;
 
-/** The jars in a project's folder lib. */
 final class Jars {
 
   static final String PAGE = "docs/add-jars.md";
 
   private Jars() {}
 
-  /** Twinbox's class loader is asked first, so a jar replaces none of its classes or files. */
+  /** Adds the jars to Camel's class path. Twinbox's own classes and resources take precedence. */
   static void addTo(CamelContext camel, Path dir) {
     List<URL> jars = new ArrayList<>();
     for (Path jar : Folders.jars(dir)) {
       try {
-        // The class loader would skip a broken one.
+        // Open the jar to detect corruption, because the class loader would silently skip it.
         new JarFile(jar.toFile()).close();
         jars.add(jar.toUri().toURL());
       } catch (IOException e) {
@@ -46,12 +45,12 @@ final class Jars {
     URLClassLoader loader =
         new URLClassLoader(jars.toArray(URL[]::new), Jars.class.getClassLoader());
     camel.setApplicationContextClassLoader(loader);
-    // A local run starts again when a jar has changed, and must not get the old one from a cache.
+    // Close the loader on stop, so a local run that restarts for a changed jar gets no cached copy.
     camel.addLifecycleStrategy(
         LifecycleStrategySupport.adapt((OnCamelContextStopped) stopped -> IOHelper.close(loader)));
   }
 
-  /** Warns of Camel's jars of another minor version, such as after an upgrade of Twinbox. */
+  /** Warns about Camel jars whose minor version differs from that of the Camel inside Twinbox. */
   static List<Finding> findVersionMismatches(CamelContext camel, Path dir) {
     String minor = camel.getVersion().replaceFirst("\\d+$", "");
     return Folders.jars(dir).stream()
@@ -67,7 +66,7 @@ final class Jars {
         .toList();
   }
 
-  /** Whether a component's own description says that it transforms or validates, in the process. */
+  /** Returns whether a component's metadata says that it transforms or validates data locally. */
   static boolean onlyTransforms(CamelContext camel, String component) throws IOException {
     String json = ((CatalogCamelContext) camel).getComponentParameterJsonSchema(component);
     JsonNode about = new ObjectMapper().readTree(json == null ? "{}" : json).path("component");
@@ -75,7 +74,6 @@ final class Jars {
         && !about.path("remote").asBoolean(true);
   }
 
-  /** Says how to add one of Camel's data formats, languages or components. */
   static String howToAdd(CamelContext camel, String name) {
     ResourceBundle exceptions = ResourceBundle.getBundle("camel-artifacts");
     String artifact =

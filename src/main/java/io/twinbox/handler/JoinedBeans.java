@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.camel.spi.BeanRepository;
 
-/** Camel's beans, with a {@link JoinedDataSource} in place of the database, however it is found. */
+/** Wraps Camel's bean registry, so every lookup of the database gets a {@link JoinedDataSource}. */
 record JoinedBeans(BeanRepository beans, JoinedDataSource database) implements BeanRepository {
 
   @SuppressWarnings("ReferenceEquality")
@@ -36,7 +36,7 @@ record JoinedBeans(BeanRepository beans, JoinedDataSource database) implements B
   @Override
   public <T> Map<String, T> findByTypeWithName(Class<T> type) {
     Map<String, T> found = new LinkedHashMap<>();
-    // A null leaves the bean out.
+    // Map.compute omits a bean for which joined() returns null.
     beans
         .findByTypeWithName(type)
         .forEach((name, bean) -> found.compute(name, (n, b) -> joined(bean, type)));

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 
-/** Finds the files that routes name, in whichever step or option. */
+/** Finds the files that any step or option of a route refers to. */
 final class MentionedFiles {
 
   private static final Pattern PATH =
@@ -19,9 +19,6 @@ final class MentionedFiles {
 
   private MentionedFiles() {}
 
-  /**
-   * @param routes lists, maps and values
-   */
   static List<Path> in(Object routes, CamelContext camel) {
     return values(routes)
         .flatMap(value -> PATH.matcher(value).results())
@@ -44,7 +41,7 @@ final class MentionedFiles {
     try {
       return Stream.of(Path.of(UriPath.unescape(camel.resolvePropertyPlaceholders(path))));
     } catch (IllegalArgumentException e) {
-      // It is no file, or the guard reports its missing setting.
+      // Skip a path that is invalid or uses a missing setting. HandlerGuard reports the setting.
       return Stream.empty();
     }
   }

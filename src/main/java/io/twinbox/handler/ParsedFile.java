@@ -25,9 +25,9 @@ import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.support.PluginHelper;
 
 /**
- * One of a consumer's route files, as Camel's model. None of its routes has been added yet.
+ * A consumer's route file, parsed into Camel's model. Parsing does not add the routes to Camel.
  *
- * @param mentioned the files that it names, such as statements and templates
+ * @param mentioned the files that the routes refer to, such as SQL files and templates
  */
 record ParsedFile(
     Path path, RouteSource source, List<RouteBuilder> builders, List<Path> mentioned) {
@@ -36,7 +36,7 @@ record ParsedFile(
     try {
       RouteSource source = new RouteSource("file", path.toString(), TopicFile.read(path));
       List<RouteBuilder> builders = configure(camel, builder(camel, source));
-      // Of a Java route, only the text of its steps tells which files it names.
+      // A route written in Java has no YAML, so search the string form of its steps for file names.
       List<?> text = List.of(source.yaml(), routes(builders.subList(1, builders.size())));
       return new ParsedFile(path, source, builders, MentionedFiles.in(text, camel));
     } catch (Exception | LinkageError | StackOverflowError e) {
@@ -50,7 +50,7 @@ record ParsedFile(
         PluginHelper.getRoutesLoader(camel).getRoutesLoader("yaml").loadRoutesBuilder(source);
   }
 
-  /** Returns the file's own builder, and then those of its beans that have routes in Java. */
+  /** Returns the YAML file's RouteBuilder, followed by any Java RouteBuilders among its beans. */
   private static List<RouteBuilder> configure(CamelContext camel, RouteBuilder yaml)
       throws Exception {
     Set<RouteBuilder> before = camel.getRegistry().findByType(RouteBuilder.class);
@@ -61,7 +61,7 @@ record ParsedFile(
       prepare(camel, java);
       for (RouteDefinition route : routes(List.of(java))) {
         for (ProcessorDefinition<?> step : Steps.withNested(route.getOutputs())) {
-          // Turns `setBody().simple(…)` into what YAML would give, so that it is guarded alike.
+          // Convert `setBody().simple(…)` to the model that YAML yields, so the same checks apply.
           step.preCreateProcessor();
           if (step.getLocation() == null) {
             LineNumberAware.trySetLineNumberAware(step, route.getInput());
@@ -73,8 +73,8 @@ record ParsedFile(
   }
 
   /**
-   * Camel would apply a file's errorHandler and routeConfiguration to the routes of all files. Here
-   * they reach only its own, where the guard rejects them.
+   * Configures a file's routes. Camel would apply the file's errorHandler and routeConfiguration to
+   * all files, so confine both to this file's routes, where HandlerGuard rejects them.
    */
   private static void prepare(CamelContext camel, RouteBuilder builder) throws Exception {
     ExtendedCamelContext context = camel.getCamelContextExtension();
@@ -105,7 +105,7 @@ record ParsedFile(
     return builders.stream().flatMap(b -> b.getRouteCollection().getRoutes().stream()).toList();
   }
 
-  /** Such a file serves the handler and the call alike. */
+  /** Returns whether the file only defines beans, which both the handler and the call may use. */
   boolean hasOnlyBeans() {
     return routes().isEmpty()
         && ((List<?>) source.yaml())
@@ -113,7 +113,7 @@ record ParsedFile(
                 .allMatch(e -> e instanceof Map<?, ?> map && map.keySet().equals(Set.of("beans")));
   }
 
-  /** Reports routes that Camel would create only later, where the guard does not see them. */
+  /** Reports `rest` and `templatedRoute`, whose routes Camel creates too late for validation. */
   Optional<Finding> unsupported() {
     return builders.stream()
         .filter(
@@ -132,7 +132,6 @@ record ParsedFile(
     return new Finding(path.toString(), 1, problem, remedy);
   }
 
-  /** Adds those of its routes that are wanted. */
   void addTo(CamelContext camel, List<RouteDefinition> wanted) {
     try {
       for (RouteBuilder builder : builders) {

@@ -14,9 +14,9 @@ import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
 /**
- * The handler or the call: the routes of its own file, and those of further files that they reach.
+ * All routes of the handler or the call: those in its main file, and those reached in other files.
  *
- * @param files its own, and then the further ones that it uses
+ * @param files the main route file, followed by the other route files in use
  */
 record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinition> routes) {
 
@@ -25,7 +25,7 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
     List<RouteDefinition> routes = new ArrayList<>(own.routes());
     List<RouteDefinition> others = new ArrayList<>();
     further.forEach(file -> others.addAll(file.routes()));
-    // An old copy of the own file may lie beside it.
+    // Skip routes that start at the same URI as a main file's route: they may be in a backup copy.
     List<String> taken = routes.stream().map(route -> Steps.entry(route, camel)).toList();
     others.removeIf(route -> taken.contains(Steps.entry(route, camel)));
     for (int i = 0; i < routes.size(); i++) {
@@ -51,7 +51,6 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
     return step instanceof ToDefinition to ? to.getEndpointUri() : null;
   }
 
-  /** Returns the files that its routes name, except statements. */
   List<Path> templates() {
     return files.stream()
         .flatMap(file -> file.mentioned().stream())

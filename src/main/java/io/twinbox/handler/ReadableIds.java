@@ -10,7 +10,7 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
-/** Names a consumer's routes after their entries, and its SQL steps after their files. */
+/** Gives a consumer's routes ids based on their `from` URIs, and SQL steps their files' names. */
 final class ReadableIds {
 
   private final Set<String> taken = new HashSet<>();
@@ -22,7 +22,7 @@ final class ReadableIds {
     routes.forEach(ids::reserve);
     routes.forEach(route -> ids.reserve(route.getInput()));
     if (nameRoutes) {
-      // Further routes keep the prefix, so that they cannot get one of Twinbox's own ids.
+      // Ids other than `handle` and `call` keep the `direct` prefix, so no built-in id can clash.
       routes.forEach(
           route ->
               ids.name(

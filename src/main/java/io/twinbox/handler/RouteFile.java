@@ -2,16 +2,16 @@ package io.twinbox.handler;
 
 import com.google.common.collect.ImmutableSortedSet;
 
-/** One of a consumer's route files: where it starts, and what its steps may use. */
+/** A consumer's two main route files, each with its entry URI and its allowed Camel components. */
 enum RouteFile {
-  /** Applies a message, in the transaction that holds the message's key. */
+  /** The handler, which applies a message in the transaction that writes its key to the inbox. */
   HANDLE(
       "handle.camel.yaml",
       "direct:handle",
       true,
       "bean class dataformat direct jdbc language log sql validator xslt"),
 
-  /** Calls another system before that transaction begins. Writes nothing, as it may be repeated. */
+  /** The call to an external service, before the handler. It may repeat, so it writes no tables. */
   CALL(
       "call.camel.yaml",
       "direct:call",

@@ -18,8 +18,9 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
 /**
- * Keeps {@link Secrets} out of the syntax of a step. A password is taken out of its URI. Anywhere
- * else, a secret is refused if the text around it would give one of its characters a meaning.
+ * Prevents special characters in {@link Secrets} from being parsed as part of a step. A password in
+ * an HTTP URI is replaced with a reference to its setting. Any other secret is rejected if it has a
+ * character that is special where the secret is used.
  */
 record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
 
@@ -29,7 +30,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
 
   private static final List<Place> IN_SIMPLE = List.of(Place.SIMPLE, Place.FUNCTION, Place.QUOTES);
 
-  /** Where a value can be, by the text before it, and what has a meaning there. */
+  /** A context for a secret, with patterns for the preceding text and for special characters. */
   private enum Place {
     URI(".*", "\\{\\{|}}|@@\\["),
     RAW(".*=RAW[({][^&]*", "\\)&|%25|\\$simple\\{|\\p{Cntrl}"),
@@ -50,14 +51,17 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
       this.syntax = syntax;
     }
 
-    /** Camel decodes an option twice, so encoding has never protected & and + there. */
+    /**
+     * Returns whether the value is safely percent-encoded. Camel decodes a URI option twice, so an
+     * encoded ampersand or plus sign is not safe in an option.
+     */
     boolean isEncoded(String value) {
       return Secrets.ENCODED.matcher(value).matches()
           && !(this == OPTION && value.matches(".*%2[6B].*"));
     }
 
     boolean changes(String textBefore, Value value) {
-      // Other settings may be written for their place, such as a list of arguments.
+      // Most rules apply only to secrets, since other settings may contain syntax on purpose.
       return (value.isSecret() || this == URI || this == RAW)
           && Pattern.compile(syntax).matcher(value.text()).find()
           && !isEncoded(value.text())
@@ -65,7 +69,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
   }
 
-  /** Has to run before anything else resolves the step's URI. */
+  /** Protects the secrets in the step's URI. Must run before the URI's placeholders are filled. */
   void protectUri() {
     if (step instanceof ToDefinition to && to.getUri() != null) {
       to.setUri(protect(to.getUri()));
@@ -125,7 +129,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
   }
 
   /**
-   * @param inStep matter only for {{name}}, which Camel replaces before it parses the step
+   * Throws if a secret has a character that is special where the text uses the secret. The {@code
+   * inStep} contexts apply only to {{name}}, which Camel replaces before it parses the step.
    */
   private void check(String text, List<Place> inStep, List<Place> inRequest) {
     for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {
@@ -148,7 +153,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
   }
 
-  /** A missing setting is reported by other checks. */
+  /** Returns the setting's value, or "" if the setting is missing, which other checks report. */
   private String resolve(String setting) {
     return camel.getPropertiesComponent().resolveProperty(setting).orElse("");
   }

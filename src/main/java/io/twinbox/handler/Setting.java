@@ -15,7 +15,7 @@ public record Setting(String name, Path file, int line) {
   private static final Pattern USE =
       Pattern.compile("(?m)^\\s*#.*|\\{\\{([\\w.-]+)}}|\\$\\{properties:([\\w.-]+)}");
 
-  /** In a template of another language, {{name}} is not a setting. */
+  /** Matches a setting in a template file. Ignores {{name}}, which other template languages use. */
   private static final Pattern USE_IN_TEMPLATE = Pattern.compile("\\$\\{properties:([\\w.-]+)}");
 
   static List<Setting> in(Path file, String text) {
@@ -23,7 +23,7 @@ public record Setting(String name, Path file, int line) {
   }
 
   static List<Setting> inTemplate(Path file) {
-    // It may be in any encoding, or no text at all.
+    // Read the file leniently, because a template may be binary or in any encoding.
     return find(USE_IN_TEMPLATE, file, TopicFile.beginning(file));
   }
 

@@ -17,7 +17,7 @@ import org.postgresql.util.PSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Has PostgreSQL parse and plan a handler's statements as the session's user. Nothing runs. */
+/** Checks a handler's SQL and permissions by having PostgreSQL plan the SQL without running it. */
 public final class StatementFit {
 
   private static final String EXPLAIN = "EXPLAIN (VERBOSE, FORMAT JSON) ";
@@ -25,12 +25,16 @@ public final class StatementFit {
   private static final String PROCEDURES = SqlResources.read("sql/consume/denied-procedures.sql");
 
   /**
-   * A missing right, no unique index for ON CONFLICT, a value for a generated column. Any other
-   * error may only mean that EXPLAIN does not take the statement, or NULL for each of its values.
+   * The SQL states that prove a statement wrong: a missing permission, no unique index for ON
+   * CONFLICT, or a value for a generated column. Other errors may only mean that EXPLAIN does not
+   * support the statement, or rejects the NULLs that are bound to its parameters.
    */
   private static final Set<String> MISFITS = Set.of("42501", "42P10", "428C9");
 
-  /** What the other statements see then depends on this one, which does not run here. */
+  /**
+   * Matches SQL that changes the session, such as SET ROLE. The handler's other statements may
+   * depend on the change, so they cannot be checked without running the handler.
+   */
   private static final Pattern CHANGES_SESSION =
       Pattern.compile(
           "(?i)(\\bTEMP(ORARY)?\\s+(TABLE|VIEW)|(^|;)\\s*SET\\s+(\\w+\\s+)?(ROLE|SESSION\\s+AUTHORIZATION)|\\bsearch_path|\\bset_config\\s*\\(\\s*'(role|session_authorization)(?='))\\b");
@@ -39,7 +43,7 @@ public final class StatementFit {
 
   private StatementFit() {}
 
-  /** Returns a line for each statement that would fail whatever the message is. */
+  /** Returns one line of error text for each SQL statement that would fail for every message. */
   public static String describeMisfits(List<Statement> statements, Connection session)
       throws SQLException {
     if (statements.stream().anyMatch(s -> CHANGES_SESSION.matcher(s.text().uncommented()).find())) {
@@ -66,7 +70,7 @@ public final class StatementFit {
       if (e.getServerErrorMessage() == null || SqlState.isTransient(e)) {
         throw e;
       }
-      // An error within a function, such as a policy's, may depend on what the handler sets first.
+      // Ignore errors inside SQL functions, which may rely on state that the handler sets first.
       return MISFITS.contains(e.getSQLState()) && e.getServerErrorMessage().getWhere() == null
           ? List.of(misfit(statement, e.getServerErrorMessage().getMessage()))
           : List.of();
@@ -85,7 +89,7 @@ public final class StatementFit {
         .query(PROCEDURES, (row, number) -> misfit(statement, row.getString(1)), (Object) names);
   }
 
-  /** A file may have several statements, and one without EXPLAIN would run. */
+  /** Puts EXPLAIN before every statement in the SQL text, so that no statement is executed. */
   private static String explainEach(String sql) {
     StringBuilder all = new StringBuilder(sql);
     String code = new SqlText(sql).code();

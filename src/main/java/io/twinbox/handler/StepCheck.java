@@ -28,10 +28,10 @@ import org.apache.camel.model.WhenDefinition;
 import org.apache.camel.support.CamelContextHelper;
 import org.apache.camel.util.StringHelper;
 
-/** Checks which steps a handler uses, and sets the options with which they let errors through. */
+/** Rejects unsupported steps in a handler, and configures the allowed steps to propagate errors. */
 final class StepCheck {
 
-  /** Steps that run on the transaction's thread and let errors through. */
+  /** The allowed steps, which all run on the transaction's thread and propagate errors. */
   private static final Set<String> STEPS =
       RouteFile.words(
           """
@@ -130,7 +130,7 @@ final class StepCheck {
         checkEndpoint(step, uri);
       }
     } else if (step instanceof ExpressionNode node && node.getExpression() != null) {
-      // Camel would find a mistake in it later, and not say in which line.
+      // Parse the expression now. Camel would report a syntax error later, without a line number.
       if (step instanceof FilterDefinition) {
         node.getExpression().createPredicate(camel);
       } else {
@@ -155,8 +155,8 @@ final class StepCheck {
   }
 
   /**
-   * Keeps an aggregation from swallowing the failure of a part, and a shutdown from cutting a loop
-   * short.
+   * Sets options so that split, multicast and enrich steps cannot swallow a failure, and a shutdown
+   * cannot end a loop early.
    */
   static void configure(ProcessorDefinition<?> step) {
     if (step instanceof EnrichDefinition enrich) {

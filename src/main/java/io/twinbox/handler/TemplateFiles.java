@@ -27,8 +27,8 @@ import org.apache.camel.support.LanguageSupport;
 import org.apache.camel.support.ResourceHelper;
 
 /**
- * Replaces each {@code resource:file:…} of a step with the file's text. All that checks, escapes or
- * runs the step afterwards cannot tell it from one that was written inline.
+ * Replaces each {@code resource:file:…} in a step with the file's text, so that a template file is
+ * checked, escaped and evaluated exactly like an inline template.
  */
 record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Finding> warnings) {
 
@@ -56,7 +56,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
 
   private void noteArithmetic(String text) {
     Matcher use = ARITHMETIC.matcher(text);
-    // Alone, it is the usual way to count in a header or a variable.
+    // Do not warn about a lone `${header.n}++`, the usual way to increment a header or variable.
     if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
       String problem = "Camel takes `%s` for arithmetic, and changes the number by 1";
       String remedy = "To print the two signs, write ${val(%s)}.";
@@ -66,7 +66,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Gives a {@code language:} step an endpoint of its own, with an expression like any other. */
+  /** Turns a {@code language:} step's script into a normal expression, so that it is checked. */
   private void exposeScript(ToDefinition to) throws Exception {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, to.getUri());
     Matcher language = LANGUAGE.matcher(uri);
@@ -85,7 +85,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       endpoint.setCacheScript(true);
       endpoint.setExpression(
           new LanguageExpression(language.group(1), script) {
-            /** Camel would also parse it as a condition. */
+            /** Skips Camel's default of also parsing the script as a predicate. */
             @Override
             public void init(CamelContext context) {
               setExpressionValue(createExpression(context));
@@ -95,7 +95,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Camel trims an expression, but not a message. */
+  /** Inlines the file of a log or error message, and trims it, as Camel trims only expressions. */
   private String message(String written) throws IOException {
     String text = text(written, "simple");
     return Objects.equals(text, written) ? written : text.trim();
@@ -130,12 +130,15 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Inline, they are a mistake. In a file, they may be the service's own, as 0.5.0 allowed. */
+  /**
+   * Escapes each {{name}} in a template file that is not a setting, so that it is sent literally.
+   * It may be a placeholder of the external service, which Twinbox 0.5.0 allowed in files.
+   */
   private String keepUnknownPlaceholders(String file, String text) {
     if (resolves(text)) {
       return text;
     }
-    // Camel's own escape, a backslash, fails beside other braces.
+    // Escape braces through properties, as Camel's backslash escape fails next to other braces.
     camel.getPropertiesComponent().addInitialProperty("twinbox-open", "{{");
     camel.getPropertiesComponent().addInitialProperty("twinbox-close", "}}");
     return BRACES
@@ -171,7 +174,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** The step's own check would not say in which line of the file a mistake is. */
+  /** Parses a template file separately, so that an error names the line within the template. */
   private void check(String file, String text) {
     try {
       camel.resolveLanguage("simple").createExpression(text);

@@ -34,17 +34,16 @@ public final class TopicCamel {
 
   private TopicCamel() {}
 
-  /** Creates a context for a command. */
   public static CamelContext create(Environment settings, DataSource database) {
     Registry beans = new SimpleRegistry();
     beans.bind("dataSource", database);
     return create(settings, database, beans);
   }
 
-  /** Creates a context besides the one that Spring has created. */
+  /** Creates a standalone Camel context, separate from the context that Spring manages. */
   static CamelContext create(Environment settings, DataSource database, BeanRepository beans) {
     CamelContext camel = new DefaultCamelContext(beans);
-    // Nobody monitors this context, and its MBeans would take much of the time to start it.
+    // Disable JMX: nobody monitors this Camel context, and registering MBeans slows its startup.
     camel.disableJMX();
     setUp(camel, settings);
     setUpForConsumer(camel, settings, database);
@@ -56,7 +55,7 @@ public final class TopicCamel {
         .getPropertiesComponent()
         .addOverrideProperty(
             "twinbox.topic-dir", UriPath.escape(TopicSettings.folder(settings).toString()));
-    // Spring has decided which source of settings wins.
+    // Spring already ranks the sources of settings, so environment variables must not override it.
     ((PropertiesComponent) camel.getPropertiesComponent())
         .setEnvironmentVariableMode(PropertiesComponent.ENVIRONMENT_VARIABLES_MODE_FALLBACK);
     Registry beans = camel.getRegistry();
@@ -65,16 +64,17 @@ public final class TopicCamel {
         DefaultResourceLoader.RESOURCE_LOADER_KEY_PREFIX + "file",
         ResourceResolver.class,
         new FilesOfAnyName());
-    // An error leaves its route, whose consumer decides what happens next.
+    // Disable Camel's error handler, so an exception propagates to whatever invoked the route.
     camel.getCamelContextExtension().setErrorHandlerFactory(new NoErrorHandlerDefinition());
   }
 
   static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
     Secrets.addTo(camel, settings);
-    // For the line numbers of routes in Java.
+    // Record source locations, so that errors in routes written in Java have line numbers.
     camel.setSourceLocationEnabled(true);
     Jars.addTo(camel, TopicSettings.folder(settings));
-    // Code that took a connection of its own would survive a rollback. Only `sql` steps do not.
+    // Make project code join the message's transaction, because writes on a separate connection
+    // would survive a rollback. Only `sql` steps join the transaction by themselves.
     JoinedDataSource joined = new JoinedDataSource(database);
     camel
         .getCamelContextExtension()
@@ -92,7 +92,7 @@ public final class TopicCamel {
     HttpSteps.addTo(camel, settings);
   }
 
-  /** Camel reads a path as a URL, in which a plus means a space. */
+  /** Resolves paths that contain + or %, which Camel would otherwise decode as in a URL. */
   private static final class FilesOfAnyName extends DefaultResourceResolvers.FileResolver {
     @Override
     public Resource createResource(String location, String escaped) {

@@ -12,7 +12,10 @@ public final class Brackets {
 
   private Brackets() {}
 
-  /** Only in {@link StrictMode}: a running handler may never reach the step. */
+  /**
+   * Throws if a square bracket is unmatched. Applies only in {@link StrictMode}, because a deployed
+   * handler may never reach the faulty step, and should keep running.
+   */
   public static void requirePairs(CamelContext camel, String text) {
     if (text == null || !StrictMode.isOn(camel)) {
       return;
@@ -24,7 +27,7 @@ public final class Brackets {
             "a square bracket is missing in `%s`".formatted(field.group()));
       }
     }
-    // Fields can be nested: go on with those around the ones just checked.
+    // Expressions can be nested, so blank out the innermost ones and check the enclosing ones.
     if (field.find(0)) {
       requirePairs(camel, field.replaceAll("..."));
     }

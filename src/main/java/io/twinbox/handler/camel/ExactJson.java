@@ -6,14 +6,14 @@ import org.apache.camel.component.jackson.JacksonDataFormat;
 import org.apache.camel.spi.annotations.Dataformat;
 
 /**
- * Camel's JSON format, which keeps decimals exact whatever options a step has.
+ * Extends Camel's JSON data format to keep decimals exact, whatever options a step has.
  *
- * <p>Camel finds it by the file {@code META-INF/services/org/apache/camel/dataformat/jackson}.
+ * <p>The class is registered in {@code META-INF/services/org/apache/camel/dataformat/jackson}.
  */
 @Dataformat("jackson")
 public final class ExactJson extends JacksonDataFormat {
 
-  /** Jackson would silently drop all but the first of several objects. */
+  /** Rejects input after the first JSON value, which Jackson would otherwise silently drop. */
   @Override
   protected ObjectMapper createNewObjectMapper() {
     return super.createNewObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -22,7 +22,7 @@ public final class ExactJson extends JacksonDataFormat {
   @Override
   protected void doStart() throws Exception {
     super.doStart();
-    // A copy, because the step may name a mapper that others use too.
+    // Configure a copy of the ObjectMapper, because other steps may share the original.
     setObjectMapper(
         getObjectMapper().copy().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS));
   }

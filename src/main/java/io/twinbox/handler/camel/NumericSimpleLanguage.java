@@ -28,14 +28,14 @@ import org.apache.camel.support.builder.ExpressionBuilder;
 import org.apache.camel.support.builder.PredicateBuilder;
 
 /**
- * Camel's simple language, whose conditions compare numbers as decimals. Camel turns both sides
- * into whole numbers first, if it can, so that 100.5 is not greater than 100.
+ * Extends Camel's Simple language so that conditions compare numbers as decimals. Camel's version
+ * converts both sides to integers if it can, so that 100.5 is not greater than 100.
  *
- * <p>Camel finds it by the file {@code META-INF/services/org/apache/camel/language/simple}.
+ * <p>The class is registered in {@code META-INF/services/org/apache/camel/language/simple}.
  */
 public final class NumericSimpleLanguage extends SimpleLanguage {
 
-  /** As for a number in JSON. The time to read a number grows with the square of its length. */
+  /** Limits a number's length, as the JSON parser does, because parsing takes quadratic time. */
   private static final int MAX_DIGITS = 1_000;
 
   private static final Pattern TOO_MANY_DIGITS =
@@ -44,15 +44,18 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Pattern NEGATIVE = Pattern.compile("-[\\d.]+");
 
-  /** What most conditions ask about. Camel would parse its path again for each message. */
+  /**
+   * Matches a top-level field of the body. Conditions read such a field directly, because Camel
+   * would parse the field's path again for each message.
+   */
   private static final Pattern FIELD = Pattern.compile("\\$\\{body\\[([a-zA-Z_]\\w*)]}");
 
-  /** Functions and conditions of Camel's that know whole numbers only. */
+  /** Matches the Simple functions and ternary conditions that truncate decimals to integers. */
   private static final Pattern WHOLE_NUMBERS =
       Pattern.compile(
           "\\$(?:simple)?\\{\\s*((?:abs|average|max|min|sum)(?=\\()|[^{}]*(?:[<>]|[!=]=\\s*[\\d-])[^{}]*\\s\\?(?=\\s))");
 
-  /** Camel has a file of the same name, and takes the one that is first on the class path. */
+  /** Throws if Camel's own Simple language hides this class by being first on the class path. */
   public static void requireActive(CamelContext camel) {
     if (!(camel.resolveLanguage("simple") instanceof NumericSimpleLanguage)) {
       throw new StartupException(
@@ -61,7 +64,10 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     }
   }
 
-  /** Only in {@link StrictMode}: a running handler may get only whole numbers. */
+  /**
+   * Rejects functions that truncate decimals. Applies only in {@link StrictMode}, because a
+   * deployed handler may receive only integers, and should keep running.
+   */
   private void requireDecimals(String text) {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);
     if (StrictMode.isOn(getCamelContext()) && inexact.find()) {
@@ -151,7 +157,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       };
     }
 
-    /** Camel reads a number with decimals as a double, which has 15 digits. */
+    /** Returns the right operand, keeping a decimal literal exact. Camel would use a double. */
     private Expression rightOperand(CamelContext camel, String condition) {
       if (getRight() instanceof NumericExpression number && number.getNumber() instanceof Double) {
         String written = number.getToken().getText();
@@ -173,7 +179,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       case NOT_RANGE -> !isSatisfied(exchange, left, BinaryOperatorType.RANGE, right);
       case NOT_CONTAINS -> !isSatisfied(exchange, left, BinaryOperatorType.CONTAINS, right);
       case IN -> {
-        // In 'EUR, USD', the space is not part of a value.
+        // Remove white space around commas, so that the list 'EUR, USD' matches USD.
         Object values =
             right instanceof String text && CharMatcher.whitespace().matchesAnyOf(text)
                 ? COMMA.matcher(text).replaceAll(",")
@@ -209,7 +215,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
 
   private static boolean compare(
       Exchange exchange, Object left, BinaryOperatorType operator, Object right) {
-    // Two strings are equal only if identical: 1.10 and 1.1 may be versions.
+    // Test two strings for equality as text, not as numbers: 1.10 and 1.1 may be version numbers.
     boolean numbers =
         left instanceof Number || right instanceof Number || operator != BinaryOperatorType.EQ;
     BigDecimal a = numbers ? number(left) : null;
@@ -236,7 +242,6 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
         .matches(exchange);
   }
 
-  /** Returns null if the value is not a number. */
   private static BigDecimal number(Object value) {
     if (value instanceof Number || value instanceof String) {
       String text = value.toString().strip();

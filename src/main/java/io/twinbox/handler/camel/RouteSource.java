@@ -24,14 +24,14 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** A route file, read once. It is rejected if it has anything that Camel would silently ignore. */
+/** A route file's text, read once. YAML that Camel would silently ignore is rejected. */
 public final class RouteSource extends ResourceSupport {
 
-  /** Camel would decode a file in the machine's encoding. */
+  /** Reads route files as UTF-8, where Camel would use the platform's default encoding. */
   public static final SourceLoader LOADER =
       resource -> new String(resource.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-  /** The keys that give a step its expression. A step can have only one. */
+  /** The YAML keys that define a step's expression. A step may have only one of these keys. */
   private static final Set<String> EXPRESSIONS =
       Set.of("expression", "constant", "simple", "xpath", "tokenize");
 
@@ -39,9 +39,7 @@ public final class RouteSource extends ResourceSupport {
   private final LoadSettings settings;
   private final Node root;
 
-  /**
-   * @param scheme file or classpath
-   */
+  /** Parses and validates a route file. The scheme is either "file" or "classpath". */
   public RouteSource(String scheme, String path, String text) {
     super(scheme, scheme + ":" + path);
     this.text = text;
@@ -68,7 +66,7 @@ public final class RouteSource extends ResourceSupport {
     return text;
   }
 
-  /** Returns the file as lists, maps and values. */
+  /** Returns the parsed YAML as nested lists, maps and scalars. */
   public Object yaml() {
     return new StandardConstructor(settings).constructSingleDocument(Optional.of(root));
   }
@@ -115,7 +113,7 @@ public final class RouteSource extends ResourceSupport {
     }
   }
 
-  /** Finds an invisible character that was pasted along with a URI. */
+  /** Reports a URI that is empty, or begins or ends with an invisible character from pasting. */
   private static void checkUriEnds(ScalarNode uri, String file, List<Finding> findings) {
     String value = uri.getValue();
     if (value.isEmpty()) {

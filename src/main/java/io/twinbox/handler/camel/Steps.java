@@ -25,12 +25,11 @@ import org.apache.camel.model.TryDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.util.StringHelper;
 
-/** Reads the steps of a route as they are written. */
 public final class Steps {
 
   private Steps() {}
 
-  /** Returns where a route starts, as {@code direct:handle}. */
+  /** Returns the URI at which a route starts, such as {@code direct:handle}. */
   public static String entry(RouteDefinition route, CamelContext camel) {
     return name(route.getInput().getEndpointUri(), camel);
   }
@@ -39,12 +38,11 @@ public final class Steps {
     try {
       return name(camel.resolvePropertyPlaceholders(uri));
     } catch (IllegalArgumentException e) {
-      // A missing setting is reported with its step, if that is used at all.
+      // Leave a missing setting unresolved, because validating the step reports the setting.
       return name(uri);
     }
   }
 
-  /** Returns the URI without options, as {@code direct:handle}. */
   public static String name(String uri) {
     return StringHelper.before(uri, "?", uri).replace("://", ":");
   }
@@ -57,7 +55,7 @@ public final class Steps {
     List<ProcessorDefinition<?>> all = new ArrayList<>();
     ProcessorDefinitionHelper.filterTypeInOutputs(steps, ProcessorDefinition.class)
         .forEach(all::add);
-    // Camel 4.22 leaves out what is in doCatch and doFinally.
+    // Add the steps inside doCatch and doFinally, which Camel 4.22's traversal omits.
     for (ProcessorDefinition<?> step : List.copyOf(all)) {
       if (step instanceof TryDefinition attempt) {
         attempt.getCatchClauses().forEach(part -> all.addAll(withNested(part.getOutputs())));
@@ -69,7 +67,6 @@ public final class Steps {
     return all;
   }
 
-  /** Returns the headers that a step sets. */
   public static List<SetHeaderDefinition> headers(ProcessorDefinition<?> step) {
     if (step instanceof SetHeadersDefinition several) {
       return several.getHeaders();
@@ -77,7 +74,7 @@ public final class Steps {
     return step instanceof SetHeaderDefinition header ? List.of(header) : List.of();
   }
 
-  /** Returns the headers, variables and properties that a step sets, as "variable.name". */
+  /** Returns the headers, variables and properties that a step sets, with keys like "header.id". */
   public static Map<String, ExpressionDefinition> assignments(ProcessorDefinition<?> step) {
     Map<String, ExpressionDefinition> values = new LinkedHashMap<>();
     headers(step).forEach(set -> values.put("header." + set.getName(), set.getExpression()));
@@ -91,13 +88,12 @@ public final class Steps {
     return values;
   }
 
-  /** Returns the expression with which a step sets the body, or nothing. */
   public static List<ExpressionDefinition> body(ProcessorDefinition<?> step) {
-    // A `to` has an expression if it is a `language:` step.
+    // Include `to`, because a `to` step with a `language:` URI sets the body from an expression.
     return step.getShortName().matches("setBody|transform|to") ? expressions(step) : List.of();
   }
 
-  /** Returns a step's expressions, without those of the steps in it. */
+  /** Returns a step's own expressions, excluding the expressions of nested steps. */
   public static List<ExpressionDefinition> expressions(ProcessorDefinition<?> step) {
     List<Object> parts = new ArrayList<>(List.of(step));
     if (step instanceof SetHeadersDefinition several) {
@@ -119,7 +115,6 @@ public final class Steps {
         .toList();
   }
 
-  /** Returns the step's expression as it is written. */
   public static String text(ExpressionNode step) {
     return text(step.getExpression());
   }
@@ -139,8 +134,8 @@ public final class Steps {
   }
 
   /**
-   * Returns the steps that run before and after this one at its level, including itself. Camel's
-   * list of siblings also has those in other branches.
+   * Returns the steps of the branch that contains the given step, in order. Camel's own list of
+   * siblings would also include the steps of other branches.
    */
   public static List<ProcessorDefinition<?>> sequence(ProcessorDefinition<?> step) {
     if (step.getParent() instanceof ChoiceDefinition choice) {
@@ -154,7 +149,7 @@ public final class Steps {
         : step.getParent().getOutputs();
   }
 
-  /** The last one is {@code otherwise}, which is empty if the choice has none. */
+  /** Returns the steps of each `when` branch, and last the steps of `otherwise`, possibly none. */
   public static List<List<ProcessorDefinition<?>>> branches(ChoiceDefinition choice) {
     List<List<ProcessorDefinition<?>>> branches = new ArrayList<>();
     choice.getWhenClauses().forEach(when -> branches.add(when.getOutputs()));

@@ -6,16 +6,12 @@ import java.nio.charset.Charset;
 import org.apache.camel.Processor;
 import org.apache.camel.support.ExchangeHelper;
 
-/** Rejects invalid bytes, which Camel would replace with U+FFFD. */
+/** Decodes bytes to text and rejects invalid bytes, which Camel would replace with U+FFFD. */
 public final class StrictDecoding {
 
   private StrictDecoding() {}
 
-  /**
-   * Wraps a step that converts the body to a string.
-   *
-   * @param charsetName null for that of the exchange
-   */
+  /** Makes a convertBodyTo step fail on invalid bytes. A null charset means the exchange's. */
   public static Processor wrap(Processor step, String charsetName) {
     Charset charset = charsetName == null ? null : Charset.forName(charsetName);
     return WatchedStep.before(
@@ -32,7 +28,7 @@ public final class StrictDecoding {
     try {
       return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      // Without the cause, whose message would be shown instead.
+      // Do not attach the cause, because error reports would show its message and hide the advice.
       throw new IllegalArgumentException(
           "%s is not valid %s. Name its encoding in `convertBodyTo`, as in `charset: ISO-8859-1`"
               .formatted(what, charset));

@@ -3,8 +3,8 @@ package io.twinbox.handler.camel;
 import org.apache.camel.CamelContext;
 
 /**
- * In this mode, loading a route also reports mistakes that only some messages would run into. The
- * command {@code check} turns it on.
+ * A mode in which loading a route also reports mistakes that would affect only some messages. The
+ * command {@code check} turns the mode on.
  */
 public final class StrictMode {
 

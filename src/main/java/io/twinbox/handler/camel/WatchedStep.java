@@ -13,8 +13,8 @@ public final class WatchedStep extends DelegateAsyncProcessor {
     Runnable NOTHING = () -> {};
 
     /**
-     * Runs before the step, and returns what to run after it, even if it fails. An exception skips
-     * the step and fails the exchange.
+     * Runs before the step, and returns an action to run afterwards, even if the step fails. If
+     * this method throws, the step is skipped and the exchange fails.
      */
     Runnable before(Exchange exchange) throws Exception;
   }
@@ -26,7 +26,6 @@ public final class WatchedStep extends DelegateAsyncProcessor {
     this.watcher = watcher;
   }
 
-  /** Returns the step with an action before it. */
   public static Processor before(Processor step, Processor action) {
     return new WatchedStep(
         step,

@@ -8,9 +8,7 @@ import org.apache.camel.Exchange;
 import org.apache.camel.component.jdbc.JdbcConstants;
 import org.apache.camel.component.jdbc.JdbcPrepareStatementStrategy;
 
-/**
- * Puts headers into the statement of a `jdbc` step, as a `sql` step does with the body's fields.
- */
+/** Binds headers to a `jdbc` step's SQL parameters, with the same conversions as a `sql` step. */
 public final class JdbcValues implements JdbcPrepareStatementStrategy {
 
   private final SqlParameterBinder values = new SqlParameterBinder('?');

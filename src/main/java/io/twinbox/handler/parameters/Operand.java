@@ -7,24 +7,24 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The part of a statement that a parameter's value flows through before it is stored, compared or
- * passed to a function, such as {@code reserved + coalesce(:#quantity, 0)}.
+ * The SQL expression around a parameter, whose result is stored, compared or passed to a function.
+ * An example is {@code reserved + coalesce(:#quantity, 0)}.
  */
 record Operand(int start, int end, Use use) {
 
   enum Use {
-    /** The parameter alone, next to a comparison. */
+    /** The SQL parameter by itself is one side of a comparison. */
     COMPARED,
-    /** The parameter alone, passed to a function. */
+    /** The SQL parameter by itself is an argument of a function. */
     ARGUMENT,
-    /** With a multiplication or a division. */
+    /** The SQL parameter is part of an expression that multiplies or divides. */
     SCALED,
-    /** With the operator {@code ||}. */
+    /** The SQL parameter is part of a concatenation with {@code ||}. */
     JOINED,
     OTHER
   }
 
-  /** Functions that return their argument, or a sum or an array of it. */
+  /** Matches SQL functions that return one of their arguments, or a sum or an array of them. */
   private static final Pattern PASS_THROUGH_FUNCTIONS =
       Pattern.compile("coalesce|nullif|greatest|least|abs|sum|min|max|array(_append|_prepend)?");
 
@@ -56,7 +56,7 @@ record Operand(int start, int end, Use use) {
       }
       last = extend(tokens, last, 1, false) + 1;
     }
-    // A bracket may be missing.
+    // Clamp the token indexes, because the SQL may have unbalanced brackets.
     int start = tokens.get(Math.max(first, 0)).start();
     int end = tokens.get(Math.min(last, tokens.size() - 1)).end();
     String text = code.substring(start, end).replace("(*)", "");
@@ -74,7 +74,10 @@ record Operand(int start, int end, Use use) {
     return new Operand(start, end, use);
   }
 
-  /** Returns the last token in a direction before the enclosing bracket, or before a boundary. */
+  /**
+   * Scans the tokens left or right, and returns the last index before the enclosing bracket. With
+   * {@code toBoundary}, the scan also stops at a comma, comparison or keyword.
+   */
   private static int extend(List<MatchResult> tokens, int from, int step, boolean toBoundary) {
     int depth = 0;
     for (int i = from; ; i += step) {

@@ -27,29 +27,29 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * What PostgreSQL says about the parameters of a statement, which it parses but does not run. Each
- * question is asked once, when a value first needs it. Parameters are counted from 0.
+ * Finds the types of a statement's parameters by having PostgreSQL parse, but not run, the SQL.
+ * Each result is fetched when first needed, and cached. Parameter indexes start at 0.
  */
 public final class ParameterTypes {
 
-  /** The type of a parameter that keeps the type of its value. */
+  /** The type name for a parameter without a fixed SQL type: its value's own type is used. */
   static final String ANY = "";
 
-  /** Tried in this order where the statement needs a type and names none. */
+  /** The types to try, in order, for a parameter whose type PostgreSQL cannot infer. */
   private static final List<String> CANDIDATES =
       List.of("numeric", "int4", "text", "bool", "jsonb", "bytea", "uuid", "timestamptz", "_text");
 
-  /** The statement accepts these, but may mean a date, or an array of something else. */
+  /** The types whose guess may be wrong (a timestamp may be a date), so the SQL needs a CAST. */
   private static final Map<String, String> GUESSES =
       Map.of("timestamptz", "timestamptz", "_text", "text[]");
 
   /**
-   * A type to which integers can be added, but that converts to no number. So the error for storing
-   * it names the type of the column.
+   * The type used to find out which column type a parameter is stored in. An inet can be added to
+   * an integer but not converted to a number, so storing it fails with an error naming that type.
    */
   static final String PROBE_TYPE = "inet";
 
-  /** For those who read PostgreSQL's log. */
+  /** An SQL comment that explains the errors from type probing to readers of PostgreSQL's log. */
   private static final String LOG_COMMENT =
       "\n/* Twinbox is trying types of parameters; nothing runs */";
 
@@ -62,13 +62,10 @@ public final class ParameterTypes {
   private static final Pattern LITERAL_MINUS = Pattern.compile("\\b\\d+\\s*-");
   private static final Pattern PARAMETER = Pattern.compile("\\$(\\d+)");
 
-  /** PostgreSQL's error for this function does not say which parameter is meant. */
+  /** Finds parameters of to_json and to_jsonb, whose type errors do not identify the parameter. */
   private static final Pattern TO_JSON = Pattern.compile("(?is).*\\bto_jsonb?\\s*\\(\\s*");
 
-  /**
-   * @param declared the types that PostgreSQL was given
-   * @param types those of all parameters; null if there is an error
-   */
+  /** PostgreSQL's result for a statement parsed with the declared types: all types, or an error. */
   private record Description(
       Map<Integer, String> declared, List<String> types, ServerErrorMessage error) {}
 
@@ -104,43 +101,46 @@ public final class ParameterTypes {
   }
 
   /**
-   * Whether the tables are as they were. Parsing the statement locks them, so that they stay so.
+   * Returns whether the parameter types and the tables' columns are unchanged. Parsing the
+   * statement locks the tables, so no migration can alter them until the transaction ends.
    */
   boolean isCurrent(Connection database) throws SQLException {
     return description.equals(describe(database, jdbc, description.declared()))
         && tables.equals(TableVersions.read(database, jdbc, tables.tables()));
   }
 
-  /** Why PostgreSQL cannot parse the statement, or null. */
   public ServerErrorMessage error() {
     return description.error();
   }
 
-  /** The same for a statement whose values this package does not bind, such as a repair's. */
+  /**
+   * Returns the error from parsing the SQL without guessing parameter types, or null. This check
+   * suits statements whose values are bound by other code, such as repairs.
+   */
   public ServerErrorMessage untypedError() {
     return untypedError == null || UNDETERMINED.equals(untypedError.getSQLState())
         ? null
         : untypedError;
   }
 
-  /** The type to write in a CAST, if a parameter needs one; otherwise null. */
+  /** Returns the type to which the SQL must CAST the parameter, or null if no CAST is needed. */
   public String missingCast(int i) {
     return GUESSES.get(description.declared().getOrDefault(i, ANY));
   }
 
-  /** The type's name, as {@code base-type.sql} gives it. */
+  /** Returns the name of the parameter's base type, or {@link #ANY} if the type is not fixed. */
   String type(int i) {
     return error() != null || missingCast(i) != null || "text".equals(description.declared().get(i))
         ? ANY
         : description.types().get(i);
   }
 
-  /** The type that PostgreSQL must be told, because it cannot infer it; otherwise null. */
+  /** Returns the type to declare for the parameter, or null if PostgreSQL can infer the type. */
   public String declared(int i) {
     return description.declared().get(i);
   }
 
-  /** Whether a {@code numeric} parameter may be one only because the statement names no type. */
+  /** Returns whether {@code numeric} was guessed for a parameter that PostgreSQL could not type. */
   boolean hasGuessedNumeric() {
     return description.declared().containsValue("numeric");
   }
@@ -149,17 +149,16 @@ public final class ParameterTypes {
     return operands.get(i).use();
   }
 
-  /** Whether the value may become part of a division, in which an integer loses the remainder. */
+  /** Returns whether the parameter may be part of a division, where integers lose the remainder. */
   boolean mayBeDivided(int i) {
     return hasDivision && use(i) != Use.COMPARED && use(i) != Use.ARGUMENT;
   }
 
-  /** Whether the statement is also valid with this type. */
   boolean accepts(Connection database, int i, String type) throws SQLException {
     return alternative(database, i, type).error() == null;
   }
 
-  /** The other parameters that become numbers if this one does, as in {@code :#a >= :#b}. */
+  /** Returns the parameters that become numeric if parameter i does, as in {@code :#a >= :#b}. */
   List<Integer> linkedParameters(Connection database, int i) throws SQLException {
     List<String> types = alternative(database, i, "numeric").types();
     return linkedParameters.computeIfAbsent(
@@ -171,7 +170,7 @@ public final class ParameterTypes {
                 .toList());
   }
 
-  /** Whether the parameter's operand ends in an integer column or CAST, which would round it. */
+  /** Returns whether the parameter's value goes into an integer column or CAST, which rounds it. */
   boolean isStoredAsInteger(Connection database, int i) throws SQLException {
     Boolean known = storedAsInteger.get(i);
     if (known == null) {
@@ -197,7 +196,7 @@ public final class ParameterTypes {
   }
 
   private boolean isAboutTarget(ServerErrorMessage error) {
-    // A column of a subquery is subtracted from another column, as in `SET stock = stock - e.sold`.
+    // In `stock = stock - e.sold`, PostgreSQL's operator error also reveals the column's type.
     boolean subtracted =
         error.getMessage().endsWith(" - " + PROBE_TYPE)
             && !LITERAL_MINUS.matcher(statement.code()).find();
@@ -206,7 +205,7 @@ public final class ParameterTypes {
             && !"select_common_type".equals(error.getRoutine());
   }
 
-  /** Whether an error names an integer type or a domain of one. */
+  /** Returns whether a PostgreSQL error names an integer type, or a domain based on one. */
   private static boolean mentionsIntegerType(Connection database, String error)
       throws SQLException {
     try (PreparedStatement query =
@@ -228,7 +227,8 @@ public final class ParameterTypes {
     if (known == null) {
       known = describe(database, jdbc, with(description.declared(), i, type));
       if (type(i).equals("text") && !type.equals(PROBE_TYPE) && use(i) != Use.COMPARED) {
-        // It may be a column of a subquery, which is compared with another.
+        // The parameter may be a subquery's column that is compared with a second parameter, so try
+        // giving the other parameters the same type.
         known = complete(database, known, List.of(type), new HashSet<>());
       }
       alternatives.get(i).put(type, known);
@@ -237,10 +237,10 @@ public final class ParameterTypes {
   }
 
   /**
-   * Declares types for the parameters that PostgreSQL cannot infer. It reports one error at a time,
-   * so a type is worth keeping if it leads to a new error of that kind.
+   * Searches for types for the parameters that PostgreSQL cannot infer. PostgreSQL reports one
+   * error at a time, so a candidate type counts as progress if it leads to a different type error.
    *
-   * @return the description that was given, if no types help
+   * @return a description without an error, or {@code given} if no combination of types works
    */
   private Description complete(
       Connection database, Description given, List<String> candidates, Set<Object> tried)
@@ -273,13 +273,14 @@ public final class ParameterTypes {
         && error.getMessage().equals(other.getMessage());
   }
 
-  /** The parameters whose missing type may have caused an error, the likeliest first. */
+  /** Returns the parameters whose missing type may have caused the error, the likeliest first. */
   private List<Integer> likelyCauses(ServerErrorMessage error) {
     Matcher number = PARAMETER.matcher(error.getMessage());
     if (UNDETERMINED.equals(error.getSQLState()) && number.find()) {
       return List.of(Integer.parseInt(number.group(1)) - 1);
     }
-    // Without a type, a column of a subquery or the result of a CASE is taken for text.
+    // PostgreSQL treats an untyped subquery column or CASE result as text, so a type mismatch that
+    // mentions text may be caused by an untyped parameter.
     boolean takenForText =
         MISMATCH.contains(error.getSQLState()) && error.getMessage().contains("text");
     if (!takenForText && !AMBIGUOUS.equals(error.getSQLState())) {
@@ -292,7 +293,7 @@ public final class ParameterTypes {
         .toList();
   }
 
-  /** About where a parameter is in what PostgreSQL gets, which has $1 in place of a name. */
+  /** Estimates a parameter's offset in the SQL sent to PostgreSQL, where names become $1, $2... */
   private int position(int i) {
     return statement.all().get(i).start()
         - statement.all().stream().limit(i).mapToInt(p -> p.end() - p.start() - 2).sum();

@@ -22,10 +22,10 @@ import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGConnection;
 import org.w3c.dom.NodeList;
 
-/** Puts values of the message into the statements of one endpoint. */
+/** Binds values from the message to the parameters of one endpoint's SQL statements. */
 public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy {
 
-  /** How long types are used without asking whether a migration has changed them. */
+  /** How long parameter types are cached before checking whether a migration has changed them. */
   private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Map<String, Parsed> statements =
@@ -34,9 +34,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   private final char mark;
   private final LongSupplier nanoTime;
 
-  /**
-   * @param mark see {@link SqlParameters#mark}
-   */
+  /** Creates a binder for parameters marked with # (in a `sql` step) or ? (in a `jdbc` step). */
   public SqlParameterBinder(char mark) {
     this(mark, System::nanoTime);
   }
@@ -46,7 +44,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     this.nanoTime = nanoTime;
   }
 
-  /** What is the same for every message. */
+  /** A parsed SQL statement and its cached parameter types, which all messages share. */
   private static final class Parsed {
     final SqlParameters parameters;
     final String jdbc;
@@ -70,7 +68,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
     ParameterTypes currentTypes(Connection database, long now) throws SQLException {
       ParameterTypes types = known == null ? null : known.types;
-      // An error may be gone after the next migration.
+      // Do not reuse a cached parse error, because a migration may have fixed it.
       if (types == null || types.error() != null || !types.isCurrent(database)) {
         types = new ParameterTypes(parameters, database);
       }
@@ -81,7 +79,10 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   private record Known(ParameterTypes types, long checkedAt, AtomicBoolean renewing) {
 
-    /** One thread is sent to check early. Otherwise all would stop to check at the same time. */
+    /**
+     * Returns whether the cached types are still valid. Shortly before they expire, one thread gets
+     * false and refreshes them, so that the other threads need not all refresh at once.
+     */
     boolean isFresh(long now) {
       long age = now - checkedAt;
       return types.error() == null
@@ -90,7 +91,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     }
   }
 
-  /** Camel passes it from {@link #createPopulateIterator} to {@link #populateStatement}. */
+  /** The values that Camel hands from {@link #createPopulateIterator} to populateStatement. */
   private record Arguments(String sql, List<Object> values) {}
 
   private Parsed parse(String sql) {
@@ -128,7 +129,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     return List.of(new Arguments(sql, values(sql, jdbc, exchange, body))).iterator();
   }
 
-  /** Returns the values of a statement's parameters. */
   public List<Object> values(String sql, String jdbc, Exchange exchange, Object body)
       throws SQLException {
     Parsed statement = parse(sql);
@@ -177,7 +177,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     }
     ParameterTypes before = statement.preparedWith.put(database.unwrap(PGConnection.class), types);
     if (before != null && before != types && types.error() == null) {
-      // A prepared statement keeps the types that PostgreSQL inferred when it was prepared.
+      // The parameter types have changed, so drop prepared statements, which keep the old types.
       try (Statement forget = database.createStatement()) {
         forget.execute("DEALLOCATE ALL");
       }
@@ -197,14 +197,14 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
       return elements;
     }
     if (value instanceof Collection && statement.inList.get(i)) {
-      // As JSON, it would be equal to nothing.
+      // Reject a list in a plain IN (...): it would be bound as one JSON value and match no row.
       throw new IllegalArgumentException(
           "%1$s is a list. Write IN (:#in:%1$s)".formatted(parameter.name()));
     }
     return read(value, exchange);
   }
 
-  /** `marshal` returns a stream, and `xpath` returns nodes. */
+  /** Converts a stream (from `marshal`) to bytes, and XML nodes (from `xpath`) to a string. */
   private static Object read(Object value, Exchange exchange) {
     Class<?> type =
         value instanceof InputStream

@@ -9,19 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The places where a statement takes values of the message. Camel would look for them in literals
- * and comments, too.
+ * The parameter placeholders in an SQL statement. Unlike Camel's parser, this parser skips string
+ * literals and comments.
  *
- * @param sql the statement as it is written
- * @param mark {@code #} in a `sql` step, where {@code ?} means the same; {@code ?} in a `jdbc` step
- * @param all in their order; either all have names or none
+ * @param mark the placeholder character: # in a `sql` step (? works too), or ? in a `jdbc` step
+ * @param all the placeholders in order, which are either all named or all positional
  */
 public record SqlParameters(String sql, char mark, List<Placeholder> all) {
 
   /**
-   * @param name a field, an expression such as <code>${body[item]}</code>, or null for the next
-   *     value
-   * @param list whether it stands for each element of a list, as in {@code IN (:#in:ids)}
+   * One parameter placeholder in the SQL text.
+   *
+   * @param name a field name, a Simple expression, or null for a positional parameter
+   * @param list whether the placeholder expands to a list's elements, as in {@code IN (:#in:ids)}
    */
   public record Placeholder(int start, int end, String name, boolean list) {}
 
@@ -33,13 +33,13 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
           ".*\\bIN\\s*\\((?!\\s*(?:SELECT|WITH|VALUES|TABLE)\\b)[^()]*",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  /** Not part of an operator such as {@code #>>}, {@code <#>} or {@code ??}. */
+  /** Matches a positional # or ?, but not an operator such as {@code #>>} or {@code ??}. */
   private static final Pattern NEXT_VALUE = Pattern.compile("(?<![<#?])(?:#(?![>#=-])|\\?(?!\\?))");
 
-  /** JDBC reads {@code ??} as PostgreSQL's operator {@code ?}. */
+  /** Matches {@code ?} or {@code ??}, which is JDBC's escape for PostgreSQL's ? operator. */
   public static final Pattern QUESTION_MARK = Pattern.compile("\\?\\??");
 
-  /** Keywords that can precede or follow a value, and so are not operands. */
+  /** Matches SQL keywords that can be next to a parameter, and must not be taken for operands. */
   static final String KEYWORDS =
       "(?i:all|and|any|as|asc|at|between|by|case|collate|desc|distinct|do|else|end|escape|except|fetch|for|from|group"
           + "|having|ilike|in|intersect|is|like|limit|not|offset|on|or|order|overlaps|placing|preceding|returning"
@@ -83,7 +83,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return c == mark || c == '?';
   }
 
-  /** An expression can contain others. */
+  /** Returns the index after the brace that closes an expression, skipping nested expressions. */
   private static int closingBrace(String sql, int start) {
     int depth = 1;
     int i = start;
@@ -114,7 +114,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
         && RIGHT_OPERAND.matcher(sql.substring(position)).matches();
   }
 
-  /** The statement with spaces in place of its values, comments and literals. */
+  /** Returns the SQL with spaces in place of its placeholders, comments and literals. */
   public String code() {
     StringBuilder code = new StringBuilder(new SqlText(sql).code());
     for (Placeholder value : all) {
@@ -123,12 +123,12 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return code.toString();
   }
 
-  /** Whether a value is an element in {@code IN (...)}, and not part of a query there. */
+  /** Returns whether a placeholder is an element of an {@code IN (...)} list, not of a subquery. */
   boolean isInList(Placeholder value) {
     return IN_LIST.matcher(sql.substring(0, value.start())).matches();
   }
 
-  /** Whether a parameter is ordered against the next one, and neither has a type. */
+  /** Returns whether parameter i and the next are compared without a cast, as {@code :#a < :#b}. */
   public boolean isOrderedWithoutType(int i) {
     return i + 1 < all.size()
         && sql.substring(all.get(i).end(), all.get(i + 1).start()).matches("\\s*[<>]=?\\s*")
@@ -137,7 +137,6 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
         && !sql.startsWith("::", all.get(i + 1).end());
   }
 
-  /** A parameter as it is written. */
   public String written(int i) {
     return sql.substring(all.get(i).start(), all.get(i).end());
   }
@@ -146,11 +145,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return !all.isEmpty() && all.get(0).name() != null;
   }
 
-  /**
-   * The statement as JDBC reads it, with a {@code ?} for each value.
-   *
-   * @param values how many a placeholder has
-   */
+  /** Returns the SQL in JDBC's syntax, with the given number of {@code ?} for each placeholder. */
   public String jdbc(ToIntFunction<Placeholder> values) {
     StringBuilder jdbc = new StringBuilder(sql);
     for (int i = all.size() - 1; i >= 0; i--) {

@@ -6,18 +6,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/**
- * The columns of the tables in a statement that has just been parsed.
- *
- * @param tables an array of their names, as text
- */
+/** A snapshot of the names and columns of a statement's tables, for detecting schema changes. */
 record TableVersions(String tables, String columns) {
 
   private static final String READ = SqlResources.read("sql/consume/table-versions.sql");
 
-  /**
-   * @param tables null for those that the transaction has locked
-   */
+  /** Reads the columns of the given tables or, given null, of the statement's locked tables. */
   static TableVersions read(Connection database, String statement, String tables)
       throws SQLException {
     try (PreparedStatement query = database.prepareStatement(READ)) {

@@ -25,11 +25,11 @@ import org.springframework.jdbc.core.SqlTypeValue;
 import org.springframework.jdbc.core.StatementCreatorUtils;
 
 /**
- * Converts the values of one message to the types that a statement needs, and rejects those that do
- * not fit. Where the statement names no type, a number is an exact decimal, also if it is written
- * as a string, and any other value stays what it is.
+ * Converts one message's values to the types of a statement's parameters, and rejects values that
+ * do not fit. If a parameter has no definite type, a number or numeric string is bound as an exact
+ * decimal, and any other value keeps its own type.
  *
- * @param values one for each parameter; a list for {@code :#in:name}
+ * @param values one value for each parameter, which is a list for {@code :#in:name}
  */
 record TypedValues(
     SqlParameters statement, ParameterTypes types, List<Object> values, Connection database) {
@@ -40,23 +40,22 @@ record TypedValues(
   private static final Map<String, Integer> INTEGER_BITS =
       Map.of("int2", 15, "int4", 31, "int8", 63);
 
-  /** Longer strings are left to PostgreSQL, because parsing them takes quadratic time. */
+  /** The longest string to parse as a number in Java, because parsing takes quadratic time. */
   private static final int MAX_DIGITS = 1000;
 
   private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
-  /** Dates that are unambiguous although they do not begin with the year. */
+  /** Matches dates that are unambiguous without a leading year: with a month name, or infinity. */
   private static final Pattern NAMED_MONTH =
       Pattern.compile(
           "(?i)[+-]?infinity|.{0,20}(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec).{0,30}\\d{4}.*");
 
-  /**
-   * PostgreSQL reads it as a literal: of the given type, or of the one it infers if that is null.
-   */
+  /** A value sent as text for PostgreSQL to parse. If the type is null, PostgreSQL infers it. */
   private record Literal(String text, String type) {}
 
   /**
-   * Returns false if a value may have been changed on the way, which only its column can justify.
+   * Binds the values. Returns false if a conversion may have lost information, in which case the
+   * caller must verify that the cached parameter types still match the columns.
    */
   boolean bindTo(PreparedStatement prepared) throws SQLException {
     BitSet compared = comparedNumbers();
@@ -84,7 +83,7 @@ record TypedValues(
     return unchanged;
   }
 
-  /** Whether a column that has become text, or more precise, would still get the whole value. */
+  /** Returns whether the conversion loses nothing, even if a migration has widened the column. */
   private boolean isUnchanged(int i, Object value, Literal literal) {
     String text = literal.text();
     return text == null
@@ -102,7 +101,7 @@ record TypedValues(
     return values.get(i) instanceof Collection<?> list ? list : singleton(values.get(i));
   }
 
-  /** Finds numbers that meet only each other, so that PostgreSQL would take them for text. */
+  /** Finds numbers that are compared only with each other, which PostgreSQL would treat as text. */
   private BitSet comparedNumbers() throws SQLException {
     BitSet numbers = new BitSet();
     for (int i = 0; i < values.size(); i++) {
@@ -156,7 +155,7 @@ record TypedValues(
     }
     if (type.equals(ParameterTypes.ANY)
         || !(value instanceof String || value instanceof Number || value instanceof Boolean)) {
-      // Other objects come from a bean or an earlier statement, and have a type of their own.
+      // Objects from a bean or an earlier statement have their own type, so bind them unchanged.
       return value;
     }
     return value instanceof Boolean ? convertOther(i, type, value) : scalar(i, type, value);
@@ -168,27 +167,27 @@ record TypedValues(
       case "int2", "int4", "int8" -> number(i, type, text);
       case "numeric" ->
           types.hasGuessedNumeric() ? number(i, "int8", text) : new Literal(text, type);
-      // PostgreSQL also infers these for functions such as round, which are exact for decimals.
+      // Bind numbers as exact decimals, as PostgreSQL infers a float even for functions like round.
       case "float4", "float8" -> new Literal(text, isNumber(value) ? "numeric" : type);
       case "date", "time", "timetz", "timestamp", "timestamptz" -> time(i, type, text);
       case "uuid", "bool" ->
           value instanceof String ? new Literal(text, type) : convertOther(i, type, value);
-      // As a literal, a backslash would begin an escape.
+      // Bind the value unchanged, because a backslash in a bytea literal would begin an escape.
       case "bytea" -> value;
       default -> convertOther(i, type, value);
     };
   }
 
   /**
-   * A value stays what it is where the statement accepts that too: in {@code tags || :#tag} a
-   * string is an element and no array, and in {@code list -> :#n} a number is an index and no key.
+   * Keeps a value's own type if the statement accepts that type. So a string in {@code tags ||
+   * :#tag} is an element, not an array, and a number in {@code list -> :#n} is an index, not a key.
    */
   private Object convertOther(int i, String type, Object value) throws SQLException {
     if (type.startsWith("_") && INTEGER_BITS.containsKey(type.substring(1)) && isNumber(value)) {
       return number(i, type.substring(1), value.toString());
     }
     if (value instanceof String string) {
-      // A citext that is compared with a varchar would be compared as text.
+      // Try varchar only for arrays and concatenation, as it would make citext case-sensitive.
       boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
       return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
           ? value
@@ -207,25 +206,27 @@ record TypedValues(
   }
 
   /**
-   * PostgreSQL infers an integer from as little as the 0 in {@code :#total > 0}. So a decimal is
-   * used wherever an integer would change the result, unless the result is an integer itself.
+   * Converts a number for a parameter that PostgreSQL infers as an integer, as it does even in
+   * {@code :#total > 0}. Uses a decimal wherever an integer would change the result, unless the
+   * result is stored as an integer.
    */
   private Object number(int i, String integer, String text) throws SQLException {
     BigDecimal number = parse(text);
     if (number == null) {
-      // PostgreSQL says what is wrong with it, or reads it as NaN.
+      // Pass an unparsable number on to PostgreSQL, which reports the error or reads it as NaN.
       return new Literal(text, types.type(i).startsWith("_") ? integer : types.type(i));
     }
     String whole = asInteger(number, "int8");
     boolean scaled = types.use(i) == Use.SCALED;
     boolean decimal;
     if (whole == null) {
-      // 19.99 * 100 is a whole number of cents.
+      // Allow a fraction in a product even for an integer column: 19.99 * 100 is a whole number.
       decimal = scaled || !types.isStoredAsInteger(database, i);
     } else if (types.mayBeDivided(i)) {
       decimal = !types.isStoredAsInteger(database, i);
     } else {
-      // A product could overflow, and 2.00 keeps its zeros. An index needs the others as integers.
+      // Bind a whole number as a decimal only in a product, which could overflow, or to keep the
+      // zeros of 2.00. Other whole numbers stay integers, so that PostgreSQL can use an index.
       decimal = scaled || number.scale() > 0;
     }
     if (decimal && types.accepts(database, i, "numeric")) {
@@ -240,7 +241,7 @@ record TypedValues(
     return new Literal(whole, asInteger(number, integer) == null ? "int8" : integer);
   }
 
-  /** Returns null if the number has a fraction or is too large for the type. */
+  /** Formats the number as an integer, or returns null if it has a fraction or is out of range. */
   private static String asInteger(BigDecimal number, String type) {
     BigDecimal digits = number.stripTrailingZeros();
     return digits.scale() <= 0
@@ -250,7 +251,7 @@ record TypedValues(
         : null;
   }
 
-  /** A string with a time zone too many or too few is left to a CAST, if there is one. */
+  /** Converts a date or time. A missing or surplus time zone is an error unless the SQL casts. */
   private Object time(int i, String type, String text) throws SQLException {
     if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
       if (text.strip().matches("0|\\d{9,13}(\\.\\d+)?")) {
@@ -280,7 +281,7 @@ record TypedValues(
     return digits == 4 || digits == 8 || NAMED_MONTH.matcher(text).matches();
   }
 
-  /** Whether anything but AM or PM follows the time of day. */
+  /** Returns whether the text has a time zone, meaning anything but AM or PM after the time. */
   private static boolean hasZone(String text) {
     int i = text.indexOf(':') >= 0 ? text.indexOf(':') : text.indexOf('T') + 1;
     while (i > 0 && i < text.length()) {
@@ -291,7 +292,7 @@ record TypedValues(
     return false;
   }
 
-  /** An object or a list is JSON, unless the statement needs an array. */
+  /** Converts a map or a list to JSON, unless the parameter is an array or an hstore. */
   private Object structure(int i, String type, Object value) throws SQLException {
     if (value instanceof Collection<?> list && type.startsWith("_")) {
       List<Object> elements = new ArrayList<>();
@@ -312,7 +313,7 @@ record TypedValues(
       return json(value);
     }
     if (value instanceof String text && (type.equals("date") || type.startsWith("time"))) {
-      // An array has no other way to name a zone, so only the date is checked.
+      // Check a timestamp's date but not its time zone, as SQL cannot add a zone to a whole array.
       time(i, type.startsWith("timestamp") ? "date" : type, text);
     }
     BigDecimal number = INTEGER_BITS.containsKey(type) ? parse(value.toString()) : null;
@@ -320,7 +321,7 @@ record TypedValues(
     return whole != null ? whole : value.toString();
   }
 
-  /** Bytes are text, unless the statement has a use for them as bytes, as {@code md5} has. */
+  /** Returns whether the SQL takes raw bytes, as md5 does. If not, bytes are decoded as text. */
   private boolean takesBytes(int i, String type) throws SQLException {
     return type.equals("bytea")
         || type.equals(ParameterTypes.ANY)

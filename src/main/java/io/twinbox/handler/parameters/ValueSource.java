@@ -13,7 +13,7 @@ import org.apache.camel.component.sql.SqlHelper;
 /** Finds the value of a named parameter in a message. */
 final class ValueSource {
 
-  /** Exchange property with the maps that were the body of earlier statements. */
+  /** The exchange property that lists the map bodies which earlier SQL steps received. */
   private static final String EARLIER_BODIES = "twinboxEarlierBodies";
 
   private static final Pattern PATH =
@@ -22,7 +22,7 @@ final class ValueSource {
 
   private final String name;
 
-  /** For <code>${body[a][b]}</code>, the source of the body and the keys a and b. */
+  /** The start of a field path: for <code>${body[a][b]}</code>, the source that reads the body. */
   private final ValueSource root;
 
   private final List<String> keys;
@@ -35,12 +35,12 @@ final class ValueSource {
     keys = root == null ? List.of() : List.of(path.group(2).substring(1).split("]\\[?"));
   }
 
-  /** Called before each statement, whose result may replace the body. */
+  /** Records the current body before an SQL statement runs, as the result may replace the body. */
   static void rememberBody(Exchange exchange) {
     if (exchange.getMessage().getBody() instanceof Map<?, ?> body) {
       List<?> earlier = earlierBodies(exchange);
       if (earlier.isEmpty() || earlier.get(earlier.size() - 1) != body) {
-        // A copy, because the parts of a split share the list.
+        // Copy the list of earlier bodies, because the sub-exchanges of a `split` share it.
         List<Object> bodies = new ArrayList<>(earlier);
         bodies.add(body);
         exchange.setProperty(EARLIER_BODIES, bodies);
@@ -52,9 +52,7 @@ final class ValueSource {
     return exchange.getProperty(EARLIER_BODIES) instanceof List<?> bodies ? bodies : List.of();
   }
 
-  /**
-   * @param body the message's, or an element of it in a batch
-   */
+  /** Returns the parameter's value. In an SQL batch, {@code body} is one element of the batch. */
   Object value(Exchange exchange, Object body) {
     if (!name.startsWith("$")) {
       return body instanceof Map<?, ?> fields && fields.containsKey(name)
@@ -64,7 +62,7 @@ final class ValueSource {
     if (root == null) {
       return evaluate(exchange, body);
     }
-    // Camel fails if a field on the way is null, and is slow.
+    // Follow the field path here, because Camel is slow, and fails on a null intermediate field.
     Object value = root.value(exchange, body);
     for (int i = 0; i < keys.size() && value != null; i++) {
       if (value instanceof Map<?, ?> fields) {
@@ -97,7 +95,10 @@ final class ValueSource {
     return expression.evaluate(exchange, Object.class);
   }
 
-  /** A header or a variable. An attribute must not stand in for a field that the payload has. */
+  /**
+   * Returns the header or variable with the parameter's name. Throws if a message attribute would
+   * be used by accident, because an earlier statement replaced a body with a field of that name.
+   */
   private Object headerOrVariable(Exchange exchange, Object body) {
     if (!SqlHelper.hasParameter(name, exchange, body)) {
       throw new IllegalArgumentException(

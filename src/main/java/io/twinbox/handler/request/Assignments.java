@@ -16,10 +16,9 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
-/** What a call's steps put into headers, variables and properties, named as "variable.name". */
+/** Analyses the headers, variables and properties that a call sets. Names look like "header.id". */
 public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
-  /** The name of the whole body, as opposed to one of its fields. */
   static final String BODY = "body";
 
   private static final Pattern REFERENCE =
@@ -33,7 +32,7 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
           "header.camelhttpquery", Format.QUERY,
           "header.camelhttprawquery", Format.QUERY);
 
-  /** Returns the format of a header that is a part of the URL, and otherwise null. */
+  /** Returns the escaping format for a header that sets part of the URL, or null for any other. */
   public static Format urlFormat(String name) {
     return URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
   }
@@ -49,7 +48,7 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
         .toList();
   }
 
-  /** Returns the headers that are idempotency keys, and everything that goes into them. */
+  /** Returns the names of idempotency key headers, and of all values that they are built from. */
   public Set<String> usedInKeys() {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {
@@ -69,13 +68,12 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     return names;
   }
 
-  /** Whether a step sets the body, and the whole body goes into an idempotency key. */
   public boolean makesKeyOfOwnBody() {
     return usedInKeys().contains(BODY)
         && steps.stream().anyMatch(step -> !Steps.body(step).isEmpty());
   }
 
-  /** Returns the names that pass the test, and those that are made of them. */
+  /** Returns the names of assignments that pass the test, and of all values derived from them. */
   public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {
@@ -103,14 +101,13 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
         .toList();
   }
 
-  /** Returns the functions that put values into a template. */
   public List<String> functions(ExpressionDefinition value) {
     return value != null && "simple".equals(value.getLanguage())
         ? Template.functions(camel, text(value))
         : List.of();
   }
 
-  /** Returns an expression's own text, with "_" for each value. */
+  /** Returns an expression's literal text, with "_" in place of each inserted value. */
   public String outline(ExpressionDefinition value) {
     return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
   }

@@ -13,13 +13,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** Encodes a request's body that is a map or a list. */
 public final class BodyEncoder {
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
-  /** Written out, a larger exponent could fill the heap. */
+  /** The limit on exponents that are expanded to plain digits. A huge one could fill the heap. */
   private static final int MAX_SCALE = 100;
 
   private BodyEncoder() {}
@@ -29,7 +28,7 @@ public final class BodyEncoder {
         && contentType.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded");
   }
 
-  /** Returns a form or JSON. Other bodies stay as they are. */
+  /** Encodes a map or list as a form or JSON, by content type. Returns other bodies unchanged. */
   static Object encode(Object body, String contentType) {
     if (!(body instanceof Map || body instanceof Collection)) {
       return body;
@@ -48,7 +47,7 @@ public final class BodyEncoder {
     return form.toString().getBytes(UTF_8);
   }
 
-  /** Returns the fields of a form, with nested ones named {@code a[b][0]}. */
+  /** Flattens a map into form fields. Nested values get names such as {@code a[b][0]}. */
   public static Map<String, String> fields(Object body) {
     if (!(body instanceof Map)) {
       throw new IllegalArgumentException("A form needs a map as the body");

@@ -3,7 +3,7 @@ package io.twinbox.handler.request;
 import java.time.Duration;
 import org.apache.hc.core5.http.HttpStatus;
 
-/** Why a message has no response. The text is safe to log and to store. */
+/** Thrown when a call to an external service fails. The error text is safe to log and to store. */
 public final class CallException extends RuntimeException {
 
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
@@ -29,33 +29,33 @@ public final class CallException extends RuntimeException {
     this.effective = effective;
   }
 
-  /** Whether the service is unavailable or busy, which says nothing about the message. */
+  /** Returns whether the service is unavailable or busy, so that the message is not at fault. */
   public boolean isOutage() {
     return outage;
   }
 
-  /** Some services report a rate limit as 403 with Retry-After, which counts as an outage. */
+  /** Returns true for status 429, and for 403 with Retry-After, which some services use instead. */
   public boolean isRateLimit() {
     return status == HttpStatus.SC_TOO_MANY_REQUESTS
         || (status == HttpStatus.SC_FORBIDDEN && outage);
   }
 
-  /** Whether the service may have done what it was asked to. */
+  /** Returns whether the external service may have acted on the request despite the failure. */
   public boolean isEffective() {
     return effective;
   }
 
-  /** The HTTP status that failed the call, or 0 if there was no response. */
+  /** Returns the HTTP status that failed the call, or 0 if there was no response. */
   public int status() {
     return status;
   }
 
-  /** Whether the service or the route says that repeating the request will not help. */
+  /** Returns whether the service or the route has declared that a retry will not help. */
   public boolean isFinal() {
     return isFinal;
   }
 
-  /** How long the service asked to wait, up to an hour, or zero. */
+  /** Returns the delay from the Retry-After header, capped at an hour, or zero if there is none. */
   public Duration retryAfter() {
     return retryAfter;
   }

@@ -12,18 +12,18 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 
 /**
- * Stands in a message for a header that is looked up just before each request is sent. So neither
- * the route nor the record of the call ever has its value.
+ * A placeholder for a secret header, whose value is looked up just before each request is sent.
+ * Neither the route nor the call's stored record ever contains the value.
  *
- * @param lookup gets the request's body, time, method and path
+ * @param lookup computes the header's value from the request's body, time, method and path
  */
 record Credential(
     String header, Function<Map<String, Object>, String> lookup, RequestSequence call) {
 
-  /** Whether this thread's step only sends or logs the headers. */
+  /** True while this thread runs an HTTP or log step. Only those steps may touch a credential. */
   private static final ThreadLocal<Boolean> IS_PASSED_ON = ThreadLocal.withInitial(() -> false);
 
-  /** Returns a watcher for a step that sends or logs the headers. */
+  /** Wraps the watcher of an HTTP or log step, so that the step may touch credential headers. */
   static Watcher passedOn(Watcher step) {
     return exchange -> {
       IS_PASSED_ON.set(true);
@@ -43,7 +43,7 @@ record Credential(
     };
   }
 
-  /** Ends the call, which would otherwise take the placeholder for the value. */
+  /** Aborts the call if a step reads this credential as data: it would get only a placeholder. */
   void refuseAsData() {
     if (!IS_PASSED_ON.get()) {
       throw call.abort(
@@ -54,7 +54,7 @@ record Credential(
     }
   }
 
-  /** Gives the request the values of the credentials among a message's headers. */
+  /** Looks up each credential among the message's headers, and sets its value on the request. */
   static void fill(ClassicHttpRequest request, Map<String, Object> headers) throws IOException {
     Map<String, Object> parts = null;
     for (Map.Entry<String, Object> header : headers.entrySet()) {
@@ -66,7 +66,7 @@ record Credential(
     }
   }
 
-  /** Runs a part of an HTTP step that must not read credentials, such as a statement. */
+  /** Runs code inside an HTTP step, such as an SQL lookup, with access to credentials forbidden. */
   static <T> T notReadBy(Supplier<T> part) {
     IS_PASSED_ON.set(false);
     try {

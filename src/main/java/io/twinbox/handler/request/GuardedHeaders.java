@@ -4,7 +4,7 @@ import java.util.Map;
 import org.apache.camel.impl.engine.DefaultHeadersMapFactory;
 import org.apache.camel.util.CaseInsensitiveMap;
 
-/** Creates headers that notice when a step reads a {@link Credential}, in whichever language. */
+/** Creates header maps that abort the call when any expression reads a {@link Credential}. */
 final class GuardedHeaders extends DefaultHeadersMapFactory {
 
   private static final class Headers extends CaseInsensitiveMap {

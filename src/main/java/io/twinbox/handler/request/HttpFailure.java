@@ -21,18 +21,16 @@ import org.apache.hc.client5.http.utils.DateUtils;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import org.apache.hc.core5.http.HttpHeaders;
 
-/**
- * Classifies a failed HTTP request: whether it is an outage, and whether it may have taken effect.
- */
+/** Decides if a failed HTTP request is an outage, and if the service may have acted on it. */
 final class HttpFailure {
 
   private static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
 
-  /** Wrong credentials, timeout, too early, too many requests. */
+  /** Statuses treated as an outage: wrong credentials, timeout, too early, too many requests. */
   static final Set<Integer> TRY_LATER = Set.of(401, 407, 408, 425, 429);
 
-  /** How services say that an earlier request with the key is still running. */
+  /** Matches responses which say that a request with the same idempotency key is still running. */
   private static final Pattern IN_PROGRESS =
       Pattern.compile(
           "(?i)key.in.use|processed or in progress|in-progress request"
@@ -40,15 +38,15 @@ final class HttpFailure {
               + "|request.(is.)?((still|already|currently).)?(in.(progress|flight)|being.processed)"
               + "|idempoten[^\"]{0,80}(in.(progress|flight)|concurrent)|concurrent.idempoten");
 
-  /** How they say that it has been carried out. */
+  /** Matches responses which say that the service has already created the resource. */
   private static final Pattern EXISTS =
       Pattern.compile("(?i)creation.conflict|already.(exists|(been.)?created)");
 
-  /** How they say that they know the key, for example with other parameters. */
+  /** Matches responses which say that the idempotency key was used, perhaps with other values. */
   private static final Pattern KNOWN_KEY =
       Pattern.compile("(?i)idempoten|duplicate.request|already.processed");
 
-  /** These happen before the request is sent. */
+  /** The exceptions that can occur only before the request is sent. */
   private static final List<Class<? extends IOException>> NOT_SENT =
       List.of(
           ConnectException.class,
@@ -58,7 +56,7 @@ final class HttpFailure {
           SSLHandshakeException.class,
           UnknownHostException.class);
 
-  /** Fields whose values say why a request was refused. Other text may be about a person. */
+  /** Matches error codes in a JSON response. Other text is not logged: it may be personal data. */
   private static final Pattern CODE =
       Pattern.compile(
           "\"(?:(?:decline|error|reason|result)?_?(?:code|type)|error|reason|status)\"\\s*:\\s*(?:\"([\\w.:/-]{1,80})\"|(\\d{1,8}))",
@@ -67,10 +65,10 @@ final class HttpFailure {
   private HttpFailure() {}
 
   /**
-   * Whether the service is to blame, and the same request will succeed later.
+   * Returns whether the failure is the service's fault, so that a later retry should succeed.
    *
-   * @param maybeBusy whether the service may still be processing an earlier request with this key
-   * @param expectsConflict whether the route names 409 as a result
+   * @param maybeBusy whether an earlier request with the same idempotency key may still be running
+   * @param expectsConflict whether the route lists 409 as a successful status
    */
   static boolean isOutage(Throwable failure, boolean maybeBusy, boolean expectsConflict) {
     if (!(failure instanceof HttpOperationFailedException response)) {
@@ -78,7 +76,7 @@ final class HttpFailure {
     }
     int status = response.getStatusCode();
     if (status == CONFLICT) {
-      // Even the first request may have been overtaken by that of a second delivery.
+      // Even a first attempt can get "in progress", if a duplicate delivery sent its request first.
       return bodyContains(response, IN_PROGRESS)
           || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }
@@ -88,14 +86,14 @@ final class HttpFailure {
         || maybeBusy && bodyContains(response, IN_PROGRESS);
   }
 
-  /** Whether the service has certainly done nothing with this key. */
+  /** Returns whether the service has certainly not acted on a request with this idempotency key. */
   static boolean isWithoutEffect(Throwable failure) {
     if (!(failure instanceof HttpOperationFailedException response)) {
       return Causes.any(
           failure, cause -> NOT_SENT.stream().anyMatch(type -> type.isInstance(cause)));
     }
     int status = response.getStatusCode();
-    // Other redirects may lead to the result of the request.
+    // Only the redirects 307 and 308 prove that the service did not act. A 303 can follow success.
     return status == 307
         || status == 308
         || TRY_LATER.contains(status)
@@ -109,7 +107,6 @@ final class HttpFailure {
     return response.getResponseBody() != null && words.matcher(response.getResponseBody()).find();
   }
 
-  /** Returns the status of the response, or 0 if there was none. */
   static int status(Throwable failure) {
     return Throwables.getRootCause(failure) instanceof HttpOperationFailedException response
         ? response.getStatusCode()
@@ -122,12 +119,11 @@ final class HttpFailure {
         : "";
   }
 
-  /** Stripe stores a server error under its key, and repeats it. */
+  /** Returns whether Stripe says not to retry a 5xx, which it replays for the idempotency key. */
   static boolean isFinal(Throwable failure) {
     return status(failure) >= 500 && header(failure, "Stripe-Should-Retry").equals("false");
   }
 
-  /** Returns the response's {@code Retry-After}, which is in seconds or a date, or zero. */
   static Duration retryAfter(Throwable failure) {
     String value = header(failure, HttpHeaders.RETRY_AFTER);
     if (value.matches("\\d{1,9}(\\.\\d+)?")) {
@@ -139,8 +135,8 @@ final class HttpFailure {
   }
 
   /**
-   * Returns the status and the codes of a response, or what went wrong with the connection. It
-   * never quotes an invalid URL, which may contain a token.
+   * Describes a failure by the response's status and error codes, or by the connection error. The
+   * description never quotes an invalid URL, which may contain a token.
    */
   static String describe(Throwable failure) {
     if (Throwables.getRootCause(failure) instanceof URISyntaxException invalid) {

@@ -19,7 +19,7 @@ import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.support.EndpointHelper;
 import org.springframework.core.env.Environment;
 
-/** Sets up Camel's HTTP client for requests that must not be repeated or lost unnoticed. */
+/** Sets up Camel's HTTP client so that Twinbox sees every request, and controls all retries. */
 public final class HttpSteps {
 
   private static final Watcher LOG = Credential.passedOn(exchange -> Watcher.NOTHING);
@@ -36,12 +36,12 @@ public final class HttpSteps {
     camel.getCamelContextExtension().setHeadersMapFactory(new GuardedHeaders());
   }
 
-  /** Has a call's routes escape their values. */
+  /** Makes a call's routes escape the values that they insert into URLs and request bodies. */
   public static void prepare(CamelContext camel, List<RouteDefinition> routes) {
     new RequestValues(camel, Steps.of(routes)).escape();
   }
 
-  /** By default a request could hang for minutes, and be retried without being counted. */
+  /** Creates the HTTP component. Camel's defaults would wait for minutes and retry silently. */
   private static HttpComponent http(Environment settings) {
     HttpComponent http = new WatchedClient(settings);
     http.setConnectTimeout(5_000);
@@ -50,17 +50,14 @@ public final class HttpSteps {
     http.setAutomaticRetriesDisabled(true);
     http.setRedirectHandlingDisabled(true);
     http.setCookieManagementDisabled(true);
-    // The number of calls is limited already. A request that holds a connection needs another one
-    // for its OAuth2 token, and would wait forever in a full pool.
+    // Leave the pool unbounded, as concurrent calls are limited elsewhere. A request that holds a
+    // connection needs a second one for its OAuth2 token, and would wait forever in a full pool.
     http.setConnectionsPerRoute(Integer.MAX_VALUE);
     http.setMaxTotalConnections(Integer.MAX_VALUE);
     return http;
   }
 
-  /**
-   * Lets a {@link RequestSequence} observe its HTTP steps, and the steps that set their headers and
-   * bodies.
-   */
+  /** Lets a {@link RequestSequence} observe HTTP steps, and steps that set headers or bodies. */
   private static InterceptStrategy callRequests() {
     return (camel, step, target, next) -> {
       Watcher watcher = watcher(camel, step);
@@ -68,7 +65,7 @@ public final class HttpSteps {
     };
   }
 
-  /** Only steps that set a value are watched, so a condition or a log may read a missing field. */
+  /** Detects missing fields only in steps that set a value, so conditions and logs are exempt. */
   private static InterceptStrategy requiredFields() {
     return (camel, node, target, next) ->
         node instanceof ProcessorDefinition<?> step
@@ -110,7 +107,10 @@ public final class HttpSteps {
         exchange -> RequestSequence.of(exchange).request(exchange, options)::end);
   }
 
-  /** What an aggregation strategy makes of the response is the route's own body. */
+  /**
+   * Watches an `enrich` step. The result of its aggregation strategy counts as a body that the
+   * route has set, so the next request may send that result, unlike a plain response.
+   */
   private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
     Watcher request = request(camel, step.getExpression().getExpression());
     if (request == null || step.getAggregationStrategy() == null) {

@@ -16,7 +16,7 @@ import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 
-/** The idempotency keys in a request, whatever the service calls them. */
+/** Finds and encodes the idempotency keys in a request, whatever the service calls them. */
 public final class IdempotencyKeys {
 
   public static final String HEADER = "Idempotency-Key";
@@ -24,7 +24,7 @@ public final class IdempotencyKeys {
   private static final Pattern FIELD =
       Pattern.compile(Texts.KEY_NAME + "(?:\"\\s*:\\s*\"?|=|>)[^\"&<]*");
 
-  /** The HTTP client sends other characters as "?" or as a space. */
+  /** The characters that are safe in a header. The HTTP client turns the rest into ? or a space. */
   private static final CharMatcher SENDABLE =
       CharMatcher.inRange(' ', '~')
           .or(CharMatcher.inRange((char) 0xA0, (char) 0xFF))
@@ -64,9 +64,9 @@ public final class IdempotencyKeys {
   }
 
   /**
-   * Encodes the headers that would not arrive as they are. A key becomes a hash, so that it stays
-   * short and differs from all others. Keys that do arrive must never change: that would charge
-   * twice during an upgrade.
+   * Encodes header values that the HTTP client would corrupt. An affected idempotency key is
+   * hashed, so that it stays short and unique. A key that can be sent intact must never change,
+   * because a retry during an upgrade would then charge twice.
    */
   static void encode(ClassicHttpRequest request, String eventKey) {
     for (Header header : request.getHeaders()) {

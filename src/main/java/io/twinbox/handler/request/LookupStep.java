@@ -32,8 +32,8 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /**
- * A {@code sql} step of {@code call.camel.yaml}. It reads its rows as JSON, so that they can be
- * stored, and a repeated call gets the same values in the same types.
+ * Runs a {@code sql} step of {@code call.camel.yaml}. The rows are read as JSON, so that they can
+ * be stored, and a retry of the call gets the same values with the same types.
  */
 public final class LookupStep implements Processor {
 
@@ -42,16 +42,14 @@ public final class LookupStep implements Processor {
   public static final String USE_VARIABLE =
       "If it is a token, keep `outputHeader`, and put the condition into a separate lookup that does not return the token. If it is ordinary data, replace `outputHeader` with `outputType=SelectOne`, write `variableReceive: %1$s` beside `uri`, and use ${variable.%1$s}.";
 
-  /** The exchange property with the call's {@link Tables}. */
   static final String TABLES = "callTables";
 
-  /** The consumer's tables, as one call sees them. */
   interface Tables {
 
     /**
-     * Returns the rows for this call, which may be those of an earlier attempt.
+     * Returns a lookup's rows as JSON, from the query or as stored by an earlier attempt.
      *
-     * @param statement the same in each attempt
+     * @param statement identifies the SQL statement, and is the same in every attempt
      * @param values a hash of the statement's parameters
      */
     String read(String statement, String values, ConnectionCallback<String> query) throws Exception;
@@ -85,7 +83,7 @@ public final class LookupStep implements Processor {
   @Override
   public void process(Exchange exchange) throws Exception {
     if (header != null) {
-      // Its parameters are from the message as it is now.
+      // The credential's query runs later, so copy the exchange to preserve the query's parameters.
       Exchange message = exchange.copy();
       exchange
           .getMessage()
@@ -106,7 +104,7 @@ public final class LookupStep implements Processor {
             .read(step.getUri(), hash, database -> query(database, jdbc, values));
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Map<String, Object> columns : JSON.readValue(json, ROWS)) {
-      // PostgreSQL names the column of `AS refundCents` in lower case.
+      // Ignore case in column names, because PostgreSQL lower-cases an alias such as refundCents.
       Map<String, Object> row = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
       row.putAll(columns);
       rows.add(row);
@@ -138,7 +136,7 @@ public final class LookupStep implements Processor {
                         ? rows.size() + " rows"
                         : rows.get(0).size() != 1 ? "several columns" : "NULL"));
       }
-      // PostgreSQL breaks long Base64 into lines.
+      // Remove the line breaks that PostgreSQL puts into long Base64 values.
       return singleResult(rows).toString().replaceAll("[\\r\\n]", "");
     } catch (SQLException | IOException e) {
       throw new IllegalStateException(e);
@@ -159,7 +157,7 @@ public final class LookupStep implements Processor {
       return json.toString();
     } catch (SQLException e) {
       if (SqlState.isReadOnly(e)) {
-        // Without its cause, which would count as a failover and be retried forever.
+        // Omit the cause: a read-only SQL error would count as a failover and be retried forever.
         throw new IllegalStateException(
             e.getMessage().lines().findFirst().orElse("")
                 + ". A call only reads. Write in handle.camel.yaml");
@@ -168,7 +166,7 @@ public final class LookupStep implements Processor {
     }
   }
 
-  /** As in Camel: the row, or its value if it has one column. */
+  /** Returns the only row, or its value if it has one column, like Camel's SelectOne. */
   private static Object singleResult(List<Map<String, Object>> rows) {
     if (rows.size() > 1) {
       throw new IllegalStateException(

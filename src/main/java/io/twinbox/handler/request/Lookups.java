@@ -14,34 +14,32 @@ import java.util.Set;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /**
- * The rows that one attempt of a call reads. They are kept for later attempts while a request that
- * may have taken effect depends on them. docs/adr/0008-lookups-in-calls.md has the reasons.
+ * The results of the SQL lookups in one attempt of a call. If the service may have acted on a
+ * request, retries reuse the rows that it was built from. See docs/adr/0008-lookups-in-calls.md.
  */
 public final class Lookups {
 
-  /** The consumer's tables, and the record of the call. A test has no such record. */
+  /** Queries the consumer's tables, and stores a call's progress. Handler tests store nothing. */
   public interface Database {
 
     /** Runs the query in a transaction that is rolled back. */
     String query(ConnectionCallback<String> query);
 
-    /** Returns the lookups that earlier attempts have kept, as JSON. */
+    /** Returns the lookup results that earlier attempts of the call have stored, as JSON. */
     default String kept() {
       return "{}";
     }
 
-    /** Throws if another attempt has kept other rows for one of these. */
+    /** Stores lookup results. Throws if another attempt has stored different rows for a lookup. */
     default void keep(String lookups) {}
 
     default void release(Set<String> names) {}
 
-    /** Records that a request has succeeded, and that another one follows. */
+    /** Records that one of the call's requests has succeeded, and that another request follows. */
     default void partlyDone() {}
   }
 
-  /**
-   * @param values a hash of the statement's parameters
-   */
+  /** One lookup's result: a hash of the statement's parameter values, and the rows as JSON. */
   @JsonIgnoreProperties("uses")
   record Lookup(String values, String rows) {}
 
@@ -92,14 +90,14 @@ public final class Lookups {
   }
 
   /**
-   * Each attempt may get another response to a GET, such as a shorter list. From then on, only its
-   * values tell which lookup of an earlier attempt is the same.
+   * Switches to matching stored lookups by their parameters instead of their order. A GET may
+   * return something else in each attempt, such as a shorter list, which changes the later lookups.
    */
   void afterGet() {
     mayTakeOtherPath = true;
   }
 
-  /** Runs before a request that may change something, and before the handler gets a response. */
+  /** Stores new lookup results, before a request with side effects and before the handler runs. */
   void keep() {
     if (!notYetKept.isEmpty()) {
       database.keep(JSON.valueToTree(notYetKept).toString());
@@ -108,12 +106,15 @@ public final class Lookups {
     }
   }
 
-  /** Notes that a request may have taken effect, so the rows before it have to stay. */
+  /** Marks the stored lookup results as final, because the service may have acted on a request. */
   void confirm() {
     unconfirmed.clear();
   }
 
-  /** After a failure, lets the next attempt read again what no such request depends on. */
+  /**
+   * After a failure, deletes the stored lookup results that the service cannot have acted on, so
+   * that the next attempt reads current rows.
+   */
   void release() {
     if (!unconfirmed.isEmpty()) {
       database.release(unconfirmed);

@@ -30,8 +30,8 @@ import org.apache.hc.core5.http.io.support.ClassicResponseBuilder;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * A request and its response as the HTTP client sees them. The route's message cannot tell: a step
- * may accept any status, or put the response elsewhere.
+ * Records a request and its response inside the HTTP client. The Camel message does not reliably
+ * show the outcome, because a step may accept any status, or store the response elsewhere.
  */
 public final class ObservedRequest {
 
@@ -42,7 +42,7 @@ public final class ObservedRequest {
   private static final String BASIC_ADVICE =
       ". If the client id and the secret are right, add the option oauth2BodyAuthentication=true (docs/connect-to-a-service.md#oauth2)";
 
-  /** The request of this thread's step. Camel gives the HTTP client no exchange. */
+  /** The current request, kept per thread because Camel passes no exchange to the HTTP client. */
   static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
 
   private final Consumer<ClassicHttpRequest> beforeSending;
@@ -57,7 +57,7 @@ public final class ObservedRequest {
     this.beforeSending = beforeSending;
   }
 
-  /** Whether the service may have got a request that changes something. */
+  /** Returns whether the service may have received a request that has side effects. */
   boolean mayChangeSomething() {
     return !connecting && !awaitsToken && !isLookup();
   }
@@ -70,14 +70,12 @@ public final class ObservedRequest {
     return hasBody;
   }
 
-  /** Returns the response if its status is 400 or more, even if the step accepts that. */
+  /** Returns the response if its status is 400 or more, even if the step accepts it, else null. */
   HttpOperationFailedException errorResponse() {
     return errorResponse;
   }
 
-  /**
-   * Notes that the client begins to connect, or has done so, including TLS and a proxy's tunnel.
-   */
+  /** Returns an interceptor that marks the start or end of connecting, including TLS and proxy. */
   static ExecChainHandler connecting(boolean begins) {
     return (request, scope, chain) -> {
       CURRENT.get().connecting = begins;
@@ -86,10 +84,10 @@ public final class ObservedRequest {
   }
 
   /**
-   * An interceptor of the HTTP client.
+   * Intercepts a request in the HTTP client, sends it and records the outcome.
    *
-   * @param token null unless the step caches OAuth2 tokens
-   * @param audience null unless the step names one for its OAuth2 tokens
+   * @param token the OAuth2 token cache, or null if the step does not cache tokens
+   * @param audience the audience for OAuth2 tokens, or null if the step sets none
    */
   ClassicHttpResponse execute(
       ClassicHttpRequest request,
@@ -98,7 +96,7 @@ public final class ObservedRequest {
       SharedToken token,
       String audience)
       throws IOException, HttpException {
-    // Camel fetches an OAuth2 token from within the request, just before it is sent.
+    // A nested request is Camel fetching an OAuth2 token, just before it sends the main request.
     if (method != null) {
       awaitsToken = true;
       if (audience != null) {
@@ -143,7 +141,7 @@ public final class ObservedRequest {
 
   private Answer send(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
       throws IOException, HttpException {
-    // The client's own timeout begins again with each byte.
+    // Enforce a total deadline, because the HTTP client's timeout restarts with each byte received.
     Timeout timeout = scope.clientContext.getRequestConfigOrDefault().getResponseTimeout();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     if (Timeout.isPositive(timeout)) {

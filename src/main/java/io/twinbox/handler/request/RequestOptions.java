@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the URI of an HTTP step means for the outcome of a call.
+ * The options in an HTTP step's URI that affect how the outcome of a call is classified.
  *
- * @param expectsConflict whether it names 409 as a result
- * @param ownClient whether it replaces the HTTP client
+ * @param expectsConflict whether the URI lists 409 as a successful status
+ * @param ownClient whether the URI replaces Twinbox's HTTP client
  */
 record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> finalStatuses) {
 
@@ -23,7 +23,7 @@ record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> 
 
   private static final Pattern FINAL_OPTION = Pattern.compile("[?&]" + FINAL + "=([^&]*)");
 
-  /** Throws if a status cannot be final. */
+  /** Parses the URI's options. Throws if finalStatusCodes lists a status that must be retried. */
   static RequestOptions of(String uri) {
     List<Integer> statuses =
         FINAL_OPTION
@@ -39,7 +39,7 @@ record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> 
         ACCEPTS_409.matcher(uri).find(), OWN_CLIENT.matcher(uri).find(), statuses);
   }
 
-  /** A revoked API key gets 403 for every message. */
+  /** Parses a status that ends retries. Rejects 403, which a revoked API key gets for all calls. */
   private static int finalStatus(String status) {
     if (!status.matches("4\\d\\d")
         || status.equals("403")

@@ -27,9 +27,9 @@ public class RequestRunner {
   }
 
   /**
-   * Returns the response, or null if the route has made no request and set no body.
+   * Runs the call, and returns its response, or null if the route sent no request and set no body.
    *
-   * @param fill copies the message into that of the route
+   * @param fill copies the delivered message into the Camel message that the route receives
    */
   public String run(Consumer<Message> fill, RequestSequence call) {
     Exchange exchange = new DefaultExchange(routes.getCamelContext());

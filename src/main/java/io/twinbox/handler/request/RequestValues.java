@@ -18,7 +18,7 @@ import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
-/** Has the steps that set a request's URL or body escape the values in it. */
+/** Makes the steps that build a request's URL or body escape the values that they insert. */
 final class RequestValues {
 
   private static final Pattern FORM = Pattern.compile("[\\w.%&\\[\\]-]+=");
@@ -116,7 +116,7 @@ final class RequestValues {
     return value.getLanguage().matches("header|variable") || assignments.outline(value).equals("_");
   }
 
-  /** The Content-Type may be set after the body, and the route may send several. */
+  /** Guesses the body's format from its text, as Content-Type may be set later or several times. */
   private Format formatOfBody(String outline) {
     if (sendsForms && FORM.matcher(outline).lookingAt()) {
       return Format.FORM;
@@ -126,7 +126,10 @@ final class RequestValues {
         : null;
   }
 
-  /** These options would return another string, whose pieces are unknown. */
+  /**
+   * Disables trimming and pretty-printing. Both would return a new string, for which {@link Texts}
+   * would not know which parts are values that need escaping.
+   */
   private static void keepPieces(ExpressionDefinition value) {
     if (value instanceof SimpleExpression simple) {
       simple.setTrimResult(null);
@@ -134,7 +137,7 @@ final class RequestValues {
     }
   }
 
-  /** Hawtio still shows the expression as it is written. */
+  /** Wraps an expression's evaluation, but keeps its source text for Hawtio to display. */
   private void wrap(ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
     Expression wrapped = wrapper.apply(value.createExpression(camel));
     wrapped.init(camel);

@@ -10,8 +10,8 @@ import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpStatus;
 
 /**
- * The OAuth2 token that all calls of a process use. Camel's own cache fetches one for each path and
- * each waiting thread, and keeps it after a 401.
+ * Caches an OAuth2 token for all calls in a process. Camel's own cache would fetch a token for each
+ * URL path and each waiting thread, and would keep a token after a 401.
  */
 final class SharedToken {
 
@@ -22,10 +22,10 @@ final class SharedToken {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Some issuers allow only 1,000 tokens a month. */
+  /** The longest backoff after a rejected token. Some issuers allow only 1,000 tokens a month. */
   private static final long MAX_PAUSE_SECONDS = 600;
 
-  /** A failed fetch uses up no token, and calls should go on soon after the issuer is back. */
+  /** The longest backoff after a failed fetch. Failures use no token quota, so retry soon. */
   private static final long MAX_PAUSE_AFTER_FAILURE_SECONDS = 30;
 
   private final InstantSource clock;
@@ -37,7 +37,7 @@ final class SharedToken {
   private Instant fetchedAt = Instant.MIN;
   private Instant usedUntil = Instant.MIN;
 
-  /** The least time from one fetch to the next. It doubles until the service accepts a token. */
+  /** The minimum time between token fetches, which doubles until the service accepts a token. */
   private long pauseSeconds;
 
   SharedToken(InstantSource clock, long defaultSeconds, long marginSeconds) {
@@ -46,7 +46,7 @@ final class SharedToken {
     this.marginSeconds = marginSeconds;
   }
 
-  /** Callers that have waited for a fetch share its result, also if it has failed. */
+  /** Returns the cached token or fetches one. Waiting threads share even a failed fetch. */
   synchronized String get(Fetch fetch) throws IOException {
     if (!clock.instant().isBefore(usedUntil)) {
       pauseSeconds = Math.min(Math.max(1, 2 * pauseSeconds), MAX_PAUSE_SECONDS);
@@ -69,7 +69,7 @@ final class SharedToken {
     return response;
   }
 
-  /** Notes the service's status for a request with a token that {@link #get} has returned. */
+  /** Records the status of a request that used the token. A 401 makes the token expire early. */
   synchronized void answered(String used, int status) {
     if (failure != null || !used.equals(response)) {
       return;

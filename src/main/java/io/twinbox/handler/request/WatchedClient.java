@@ -29,7 +29,8 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 
 /**
- * Camel's HTTP component, with observed requests, a {@link SharedToken} and three further options.
+ * Extends Camel's HTTP component to record each request, share OAuth2 tokens, and support the
+ * options finalStatusCodes, sslBundle and oauth2Audience.
  */
 @Component("http,https")
 final class WatchedClient extends HttpComponent {
@@ -37,10 +38,10 @@ final class WatchedClient extends HttpComponent {
   private static final String CACHES = "oauth2CacheTokens";
   private static final String LOOPBACK = "(?i)localhost|127(\\.\\d{1,3}){3}|\\[?::1]?";
 
-  /** Steps with the same OAuth2 options have the same one. */
+  /** The token caches by OAuth2 options, so that steps with equal options share a token. */
   private final Map<Map<String, Object>, SharedToken> tokens = new ConcurrentHashMap<>();
 
-  /** Where the local run sends the requests that would leave this machine, or null. */
+  /** The stand-in's URL, to which a local run diverts requests for remote hosts, or null. */
   private final String standIn;
 
   private final List<String> allowedHosts;
@@ -55,15 +56,15 @@ final class WatchedClient extends HttpComponent {
   protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
       throws Exception {
     if (standIn != null) {
-      // A route's own client would bypass the stand-in.
+      // Ignore a route's custom HTTP client, which would bypass the local run's stand-in service.
       parameters.keySet().removeIf(name -> name.matches("(?i)http-?Client|client-?Builder"));
     }
-    // Camel would send an option that it does not know as part of the query.
+    // Remove finalStatusCodes, because Camel would send an unknown option as a query parameter.
     if (parameters.remove(RequestOptions.FINAL) != null) {
       var unused = RequestOptions.of(uri);
     }
     String bundle = getAndRemoveParameter(parameters, "sslBundle", String.class);
-    // check and test have no bundles, and connect to nothing.
+    // The check and test commands have no SSL bundles, and need none, as they connect to nothing.
     SslBundles bundles = getCamelContext().getRegistry().findSingleByType(SslBundles.class);
     if (bundle != null && bundles != null && bundles.getBundleNames().contains(bundle)) {
       getCamelContext()
@@ -88,16 +89,16 @@ final class WatchedClient extends HttpComponent {
     };
   }
 
-  /** Only the configurer gets the passwords, so they are in no URI that Camel could show. */
+  /** Resolves passwords only for the client's configurer, so no URI that Camel logs has them. */
   @Override
   protected HttpClientConfigurer createHttpClientConfigurer(
       Map<String, Object> parameters, boolean secure) throws Exception {
     Map<String, Object> options = new HashMap<>(Maps.transformValues(parameters, this::password));
     if (!options.containsKey("clientBuilder")) {
-      // Camel's cache of tokens is only for a client that we cannot observe.
+      // Disable Camel's token cache in favour of SharedToken, unless the route has a custom client.
       options.replace(CACHES, false);
     }
-    // Camel joins the form for an OAuth2 token without encoding it.
+    // Encode the fields of the OAuth2 token request, because Camel concatenates them unencoded.
     options.computeIfPresent("oauth2Scope", (name, scope) -> scope.toString().replace(' ', '+'));
     if (getParameter(options, "oauth2BodyAuthentication", Boolean.class, false)) {
       for (String field : List.of("oauth2ClientId", "oauth2ClientSecret")) {
@@ -109,7 +110,7 @@ final class WatchedClient extends HttpComponent {
     return configurer;
   }
 
-  /** With 0.8.0, teams had to encode a secret themselves, and such secrets keep working. */
+  /** URL-encodes a secret, unless it is already encoded, as Twinbox 0.8.0 required of users. */
   private static String formValue(String value) {
     return Secrets.ENCODED.matcher(value).matches()
         ? value
@@ -124,7 +125,7 @@ final class WatchedClient extends HttpComponent {
         : option;
   }
 
-  /** A configurer would not reach the client that fetches OAuth2 tokens. */
+  /** Adds interceptors to the builder, since an HttpClientConfigurer would miss token requests. */
   @Override
   protected HttpClientBuilder createHttpClientBuilder(
       String uri, Map<String, Object> parameters, Map<String, Object> options) {
@@ -146,7 +147,10 @@ final class WatchedClient extends HttpComponent {
             ChainElement.CONNECT.name(), "connected", ObservedRequest.connecting(false));
   }
 
-  /** No name is looked up, because the lookup itself would leave this machine. */
+  /**
+   * In a local run, diverts requests for remote hosts to the stand-in. Hosts are compared by name,
+   * because even a DNS lookup would leave this machine.
+   */
   private Scope divert(Scope scope) {
     String host = scope.route.getTargetHost().getHostName();
     if (standIn == null

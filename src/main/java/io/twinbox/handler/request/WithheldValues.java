@@ -7,32 +7,30 @@ import org.apache.camel.Message;
 import org.apache.camel.util.CaseInsensitiveMap;
 
 /**
- * What a call's route can read, but its next request must not send: the message's attributes, which
- * publishers choose, and what remains of the last request and its response.
+ * The values that a call's route can read, but that its next request must not send: the message's
+ * attributes, which publishers control, and leftovers from the previous request and its response.
  *
- * <p>It is immutable, because the parts of a {@code split} share it.
+ * <p>The record is immutable, because the sub-exchanges of a {@code split} share it.
  *
- * @param headers by name, in any case
- * @param body the response
+ * @param headers the withheld headers, by case-insensitive name
+ * @param body the previous response's body, or null
  */
 record WithheldValues(Map<String, Object> headers, Withheld body) {
 
-  /**
-   * The next request sends the replacement instead of the value, unless the route sets another one.
-   */
+  /** A value that the next request must not send, and the replacement to send instead. */
   record Withheld(Object value, Object replacement) {
 
-    /** By identity: an equal value that the route has set since is meant to be sent. */
+    /** Compares by identity, because an equal value that the route has set anew must be sent. */
     boolean is(Object current) {
       return value == current;
     }
   }
 
   /**
-   * What a request was made of.
+   * The headers of a request that has been sent.
    *
-   * @param removed the headers that were withheld from it
-   * @param usedBody whether it had a body, to which its Content-Type belonged
+   * @param removed the headers that were withheld from the request
+   * @param usedBody whether the request had a body, so that Content-Type must be reset afterwards
    */
   record Sent(Map<String, Object> headers, Map<String, Object> removed, boolean usedBody) {
 
@@ -49,7 +47,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   private static final String PROPERTY = "callLeftovers";
   private static final String JSON = "application/json";
 
-  /** Headers that are meant for one request. Others, such as Authorization, are meant for all. */
+  /** The headers that are cleared after each request. The rest, like Authorization, carry over. */
   private static final List<String> OF_ONE_REQUEST =
       List.of(
           Exchange.HTTP_METHOD,
@@ -62,7 +60,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     return exchange.getProperty(PROPERTY, WithheldValues.class);
   }
 
-  /** Prepares a message for its first request. */
+  /** Withholds a message's incoming headers, and sets Idempotency-Key and Content-Type. */
   static void begin(Exchange exchange, String key) {
     Message message = exchange.getMessage();
     Map<String, Object> headers = new CaseInsensitiveMap();
@@ -74,7 +72,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Notes that the route has set these headers, perhaps to the values that they had. */
+  /** Stops withholding headers that the route has set explicitly, even to their previous values. */
   void keepHeaders(Exchange exchange, List<String> names) {
     if (names.stream().anyMatch(headers::containsKey)) {
       Map<String, Object> others = new CaseInsensitiveMap(headers);
@@ -83,12 +81,12 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /** Notes that the route has set the body, perhaps to the response. */
+  /** Stops withholding the body after the route has set it explicitly, even to the response. */
   void keepBody(Exchange exchange) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Notes that a step has parsed the body. A parsed response is withheld like the original. */
+  /** Keeps a response body out of the next request even after a step has parsed that body. */
   void parsed(Exchange exchange, Object original) {
     if (body != null && body.is(original)) {
       Withheld response = new Withheld(exchange.getMessage().getBody(), body.replacement);
@@ -96,7 +94,6 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /** Takes the withheld values out of the message, and returns the headers that it has removed. */
   Map<String, Object> remove(Message message) {
     Map<String, Object> removed = new CaseInsensitiveMap();
     headers.forEach(
@@ -116,10 +113,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   }
 
   /**
-   * Notes what a request has left in the message.
+   * After a request, restores the headers for the route, and records what to withhold next time.
    *
-   * @param key what the route reads as the key from now on
-   * @param response null if the message has none as its body
+   * @param key the idempotency key that the route sees from now on
+   * @param response the response body to withhold, or null if the message's body is not a response
    */
   static void afterRequest(Exchange exchange, Sent sent, Object key, Withheld response) {
     Map<String, Object> next = sent.headersOfNextRequest();
@@ -130,7 +127,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(allBut(next, readable), response));
   }
 
-  /** Withholds each header of the message that the next request should not have. */
+  /** Returns the headers to withhold: those that differ from what the next request should send. */
   private static Map<String, Object> allBut(Map<String, Object> next, Map<String, Object> current) {
     Map<String, Object> headers = new CaseInsensitiveMap();
     current.forEach(

@@ -10,10 +10,10 @@ import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
-/** A function that reads a header or a field, such as <code>${body[lines][0][sku]}</code>. */
+/** A template's reference to a header or field, such as <code>${body[lines][0][sku]}</code>. */
 record Field(String source, Expression root, List<String> keys) {
 
-  /** A field that is followed by {@code ?:} has a default. */
+  /** Matches a reference to a field, unless {@code ?:} follows and gives the field a default. */
   private static final Pattern PATH =
       Pattern.compile(
           "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+)[^{}]*}(?!.* \\?: )");
@@ -23,7 +23,6 @@ record Field(String source, Expression root, List<String> keys) {
   private static final Pattern KEY =
       Pattern.compile("(?:\\[|\\.get\\()['\"]?(.*?)['\"]?[\\])](?=[?.\\[]|$)");
 
-  /** Returns null for any other function. */
   static Field of(CamelContext camel, String function) {
     Matcher header = HEADER.matcher(function);
     if (header.lookingAt()) {
@@ -40,7 +39,10 @@ record Field(String source, Expression root, List<String> keys) {
         path.group(), root, KEY.matcher(path.group(2)).results().map(key -> key.group(1)).toList());
   }
 
-  /** An explicit null is a value. Camel itself reports an index that is out of range. */
+  /**
+   * Returns whether the field is absent. An explicit null counts as present. A list index that is
+   * out of range is left for Camel to report.
+   */
   boolean isMissing(Exchange exchange) {
     Object value = root.evaluate(exchange, Object.class);
     if (value == null) {

@@ -7,8 +7,8 @@ import io.twinbox.handler.template.Piece.Own;
 import java.util.List;
 
 /**
- * What a text is to the service that gets it. One rule holds for all: a template that is put into
- * another one continues its structure where the format allows that, and is a value anywhere else.
+ * The formats for which a request's template values are escaped. A nested template becomes part of
+ * the outer template's syntax where the format allows that, and is escaped as a value elsewhere.
  */
 public enum Format {
   JSON,
@@ -19,14 +19,13 @@ public enum Format {
   URI;
 
   /**
-   * Where a piece is.
+   * The position of a piece within a template, described by the text before and after the piece.
    *
-   * @param before the outline of the text before it
-   * @param isNested whether it is in a template that continues another one
+   * @param before the preceding text, with a placeholder for each inserted value
+   * @param isNested whether the piece belongs to a template that is nested in another template
    */
   record Place(String before, String after, boolean isNested) {}
 
-  /** Joins the pieces, and escapes each value for its place. */
   Escaped write(List<Piece> pieces) {
     return write(pieces, new Place("", "", false));
   }
@@ -74,7 +73,7 @@ public enum Format {
     };
   }
 
-  /** Escapes a value within a string of JSON or a field of a form, which may be JSON or HTML. */
+  /** Escapes a value in a JSON string or form field, if the field itself contains JSON or HTML. */
   static String inField(String name, Piece value, String before, String after) {
     if (Texts.KEY_NAME.matcher(name).find()) {
       return value.text();

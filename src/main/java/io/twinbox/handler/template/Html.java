@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keeps the values in an HTML template text. A text is HTML if its first tag is one of HTML's. */
+/** Escapes the values in an HTML template, which is any template whose first tag is an HTML tag. */
 public final class Html {
 
-  /** Stands for any HTML in an outline. */
+  /** The placeholder for a nested HTML fragment when a template's structure is analysed. */
   static final String ANY = "<br>";
 
   private static final Pattern ANY_TAG =
@@ -23,16 +23,16 @@ public final class Html {
               + "|td|tfoot|th|thead|tr|u|ul"
               + "|article|aside|button|caption|dd|dt|figure|nav|sub|sup))[\\s/>]");
 
-  /** A tag that has not ended. The group is the value of an attribute whose quote is open. */
+  /** Matches an unfinished tag at the end of a text. Group 1 is an unclosed attribute value. */
   private static final Pattern OPEN_TAG =
       Pattern.compile("(?s)<[a-zA-Z_](?:[^>\"']++|\"[^\"]*+\"|'[^']*+')*+([\"'].*)?\\z");
 
-  /** The group is the beginning of the URL. */
+  /** Matches an unfinished URL attribute, such as href. Group 1 is the URL so far. */
   private static final Pattern OPEN_URL =
       Pattern.compile(
           "(?i)\\s(?:href|src|action|background)\\s*=\\s*(\"[^\"]*|'[^']*|[^\\s\"']*)\\z");
 
-  /** A URL that runs no script: it has one of these schemes, or none. */
+  /** Matches a URL that cannot run a script, because its scheme is harmless or absent. */
   private static final Pattern SAFE_URL =
       Pattern.compile(
           "(?is)(https?:|mailto:|tel:|cid:|data:image/(png|gif|jpeg)|[^:]*[/?#]).*|[^:]*");
@@ -51,7 +51,7 @@ public final class Html {
     return first.find() && HTML_TAG.matcher(text).region(first.start(), text.length()).lookingAt();
   }
 
-  /** With a quote or a field's name before its first tag, it may be a part of JSON or a form. */
+  /** Returns whether the text is standalone HTML, rather than HTML inside JSON or a form field. */
   static boolean isWhole(String outline) {
     return is(outline) && STARTS_WITH_TEXT.matcher(outline).lookingAt();
   }
@@ -75,7 +75,8 @@ public final class Html {
   }
 
   /**
-   * A value at the start is a whole link. Only the route can choose an app's scheme, such as upi.
+   * Treats a value at the start of a URL attribute as a whole link, and escapes it if it is unsafe.
+   * An app's scheme, such as upi:, is allowed only if it comes from the route, not the message.
    */
   private static String link(Piece piece) {
     String link = piece instanceof Draft ? Format.URI.write(List.of(piece)).text() : piece.text();

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** In a string of JSON, a value is text. Anywhere else, it must be one JSON value. */
+/** Escapes the values in a JSON template. A value outside quotes must be one valid JSON value. */
 public final class Json {
 
   private static final ObjectMapper MAPPER =
@@ -20,7 +20,7 @@ public final class Json {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** A variable that collects items begins with the earlier ones. */
+  /** Matches the start of JSON, even after a placeholder (_) for items collected in a loop. */
   private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
 
   private static final Pattern STRING = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?");
@@ -33,7 +33,6 @@ public final class Json {
     return START.matcher(outline).lookingAt();
   }
 
-  /** Whether a text is JSON, or a part of it, whatever it is used for. */
   public static boolean is(String outline) {
     return begins(outline)
         && BETWEEN_STRINGS.matcher(STRING.matcher(outline).replaceAll("")).matches();
@@ -43,7 +42,7 @@ public final class Json {
     return strings(place.before()).length % 2 == 0;
   }
 
-  /** Splits at the quotes, and turns the escapes that tell where a value is into their text. */
+  /** Splits JSON at unescaped quotes. Control characters mask escaped quotes and backslashes. */
   private static String[] strings(String json) {
     return json.replace("\\\\", "\1").replace("\\\"", "\2").split("\"", -1);
   }
@@ -52,7 +51,7 @@ public final class Json {
     return string.replaceAll("\\\\[nrt]", " ").replace('\1', '\\').replace('\2', '"');
   }
 
-  /** Camel has turned each \n of the template into a line break, which no string may have. */
+  /** Escapes line breaks in JSON strings again, because Camel unescapes each \n in a template. */
   static String escapeLineBreaks(String text, Place place) {
     if (text.chars().allMatch(c -> c >= ' ')) {
       return text;
@@ -84,7 +83,7 @@ public final class Json {
     String text = value.text();
     boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
     if (value.object() instanceof Map || value.object() instanceof Collection) {
-      // A list of numbers is JSON as Java prints it, and a repeated request keeps those spaces.
+      // Keep Java's format if it is valid JSON, as [1, 2] is, so a retried request stays identical.
       return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
     }
     if (text.isEmpty() && isMember && value.object() == null) {
@@ -92,7 +91,7 @@ public final class Json {
     }
     boolean isAllowed =
         text.matches(",?")
-            // A variable that collects items starts empty, and a condition may choose the comma.
+            // Allow an empty value or a lone comma, which occur when a loop builds a JSON array.
             ? !isMember
             : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
     if (!isAllowed) {
@@ -107,12 +106,12 @@ public final class Json {
     return place.after().matches("(?s)\\s*([,}].*)?");
   }
 
-  /** Such as the cents in {@code 1.${body[cents]}}. */
+  /** Returns whether the value is the digits after a decimal point: {@code 1.${body[cents]}}. */
   private static boolean isFraction(String text, Place place) {
     return place.before().endsWith(".") && text.matches("\\d+");
   }
 
-  /** Whether it is items of an array, as {@code join} or an aggregation returns them. */
+  /** Returns whether the value is comma-separated array items, from `join` or an aggregation. */
   private static boolean areItems(Value value, Place place) {
     boolean areObjects =
         value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");

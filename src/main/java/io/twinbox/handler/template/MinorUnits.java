@@ -7,7 +7,7 @@ import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.support.ExpressionAdapter;
 
-/** The function {@code minorUnits}: 119.50 EUR is 11950, and 500 JPY is 500. It never rounds. */
+/** Converts an amount to minor units without rounding: 119.50 EUR is 11950, and 500 JPY is 500. */
 final class MinorUnits extends ExpressionAdapter {
 
   private static final int MAX_LENGTH = 100;
@@ -15,15 +15,12 @@ final class MinorUnits extends ExpressionAdapter {
   private final Expression amount;
   private final Expression currency;
 
-  /**
-   * @param currency an ISO 4217 code, or the number of decimals
-   */
+  /** Takes the currency either as an ISO 4217 code or as a number of decimal places. */
   MinorUnits(Expression amount, Expression currency) {
     this.amount = amount;
     this.currency = currency;
   }
 
-  /** Errors have no cause, because it would quote the value. */
   @Override
   public Object evaluate(Exchange exchange) {
     int decimals = decimals(String.valueOf(currency.evaluate(exchange, Object.class)));
@@ -33,7 +30,7 @@ final class MinorUnits extends ExpressionAdapter {
         return new BigDecimal(text).scaleByPowerOfTen(decimals).longValueExact();
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // Reported below.
+      // Fall through to an error without this exception as its cause, which could leak the amount.
     }
     throw new IllegalArgumentException(
         "minorUnits: the amount is missing, too large, or not a number with at most %d decimals"
@@ -50,7 +47,7 @@ final class MinorUnits extends ExpressionAdapter {
         return decimals;
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // Fall through to an error without this exception as its cause, which could leak the value.
     }
     throw new IllegalArgumentException(
         "minorUnits: the currency must be an ISO 4217 code, such as EUR, or a number of decimals");

@@ -5,28 +5,28 @@ import static java.util.stream.Collectors.joining;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** A part of what a call's template has made. */
+/** A part of a rendered request template: literal text, an inserted value or a nested template. */
 sealed interface Piece {
 
-  /** Returns the piece as the route's steps see it. Idempotency keys are made of this. */
+  /** Returns the text that the route's steps see, and from which idempotency keys are built. */
   String text();
 
-  /** Returns the piece as a person should read it, before the text around it escapes it. */
+  /** Returns the text with numbers in plain notation, before an enclosing template escapes it. */
   default String readable() {
     return text();
   }
 
-  /** Returns the route's own text, with a placeholder for each value. */
+  /** Returns the template's literal text, with a placeholder for each inserted value. */
   default String outline() {
     return "_";
   }
 
-  /** Returns what stands for the piece in the outline of a template that contains it. */
+  /** Returns the text that replaces this piece when the enclosing template's syntax is analysed. */
   default String placeholder() {
     return "_";
   }
 
-  /** Text from the route or its settings. Only this gives a request its structure. */
+  /** Trusted text from the route or its settings. Only trusted text may form a request's syntax. */
   record Own(String text) implements Piece {
 
     @Override
@@ -40,14 +40,10 @@ sealed interface Piece {
     }
   }
 
-  /**
-   * Anything else, such as a field of the message.
-   *
-   * @param source its expression, for error messages
-   */
+  /** An untrusted value to escape, such as a message field, with its expression for error texts. */
   record Value(String text, Object object, String source) implements Piece {
 
-    /** Written out, a larger exponent could fill the heap. */
+    /** The limit on exponents that are expanded to plain digits. A huge one could fill the heap. */
     private static final int MAX_SCALE = 100;
 
     @Override
@@ -57,17 +53,19 @@ sealed interface Piece {
           : text;
     }
 
-    /** A variable that collects items starts empty, and must not hide how they begin. */
+    /**
+     * Returns no placeholder for an empty variable. A variable that collects items in a loop starts
+     * empty, and its placeholder would hide the start of the text from format detection.
+     */
     @Override
     public String outline() {
       return text.isEmpty() && !source.replace("${optional(", "").startsWith("${body") ? "" : "_";
     }
   }
 
-  /** A value that the route has passed through URLEncoder, as it had to in 0.3.0. */
+  /** A value that the route has already passed through URLEncoder, as Twinbox 0.3.0 required. */
   record Encoded(String text) implements Piece {}
 
-  /** A template's result whose values are escaped. */
   record Escaped(String text, String outline, Format format) implements Piece {
 
     @Override
@@ -76,7 +74,7 @@ sealed interface Piece {
     }
   }
 
-  /** A template's result whose values are escaped when it is put to use. */
+  /** A rendered template whose values are escaped later, when it is used in a URL or a body. */
   record Draft(List<Piece> pieces) implements Piece {
 
     @Override
@@ -101,7 +99,7 @@ sealed interface Piece {
     }
   }
 
-  /** Returns the outline of one template, without those of the templates in it. */
+  /** Returns a template's literal text, with placeholders for values and for nested templates. */
   static String outlineOf(List<Piece> pieces) {
     return pieces.stream().map(Piece::placeholder).collect(joining());
   }

@@ -15,11 +15,11 @@ import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.util.StringQuoteHelper;
 
 /**
- * Adds {@code minorUnits}, {@code html} and {@code optional} to the simple language, and lets
+ * Adds {@code minorUnits}, {@code html} and {@code optional} to Camel's Simple language, and lets
  * {@code map} and {@code list} nest.
  *
- * <p>Camel splits arguments at every comma, also in a nested function, and gives a custom function
- * only one argument. Its parser looks into its cache first, so this is that cache.
+ * <p>Camel splits arguments at every comma, even in a nested function, and gives a custom function
+ * only one argument. To bypass both, this class poses as the cache that Camel's parser reads first.
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
@@ -27,7 +27,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
-  /** The characters that separate arguments. Inside a nested function, {@link #MASKS} hide them. */
+  /** The characters that delimit arguments. In nested functions, they are masked for splitting. */
   private static final String SEPARATORS = ",'\"";
 
   private static final String MASKS = "\1\2\3";

@@ -19,19 +19,21 @@ import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
 /**
- * A simple expression. In a call, it tells {@link Texts} which pieces of its result are values, so
- * that they can be escaped for their {@link Format}. Elsewhere, it is Camel's own.
+ * An expression in Camel's Simple language. In a call, it records which parts of its result are
+ * inserted values, so that they can be escaped. Outside a call, it delegates to Camel.
  */
 public final class Template extends ExpressionAdapter {
 
-  /** What comes from the route or its settings instead of the message. */
+  /** Matches functions whose results come from the route or its settings, not from the message. */
   private static final Pattern SETTING =
       Pattern.compile("\\$\\{(properties:|env[.:]|sys(env)?[.:]|headers?[.:\\[]CamelHttp)");
 
-  /** Camel reads an environment variable itself, so {@link Secrets} does not see it. */
+  /**
+   * Matches a function that reads an environment variable. Camel bypasses {@link Secrets} for such
+   * a function, so this class has to strip the value's trailing line break.
+   */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(sys)?env[.:]");
 
-  /** Matches one call of URLEncoder. */
   private static final Pattern ENCODER =
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
@@ -47,7 +49,7 @@ public final class Template extends ExpressionAdapter {
     this.parsed = Suppliers.memoize(() -> new Parser(camel, text));
   }
 
-  /** Returns the functions that put values into a template, without those inside others. */
+  /** Returns the source text of the outermost Simple functions that insert values in a template. */
   public static List<String> functions(CamelContext camel, String text) {
     Parser parser = new Parser(camel, text);
     return parser.parts.stream()
@@ -97,7 +99,7 @@ public final class Template extends ExpressionAdapter {
     if (ENCODER.matcher(node.source).matches()) {
       return Texts.of(exchange).encoded(value);
     }
-    // A condition may have chosen one of its constants.
+    // Trust a result that is a quoted constant in the expression, such as a branch of a ternary.
     boolean isOwn =
         node.isSetting || (value instanceof String text && node.source.contains("'" + text + "'"));
     return isOwn ? Texts.of(exchange).own(value) : value;

@@ -19,15 +19,15 @@ import org.apache.camel.Expression;
 import org.apache.camel.support.ExpressionAdapter;
 
 /**
- * The strings that one call's templates have made, with their pieces. It knows them by identity, so
- * they are plain strings to every step, and keep their pieces in any variable, header or map.
+ * Remembers which parts of a call's rendered templates are inserted values. Results are tracked by
+ * object identity, so they stay plain strings that steps can put in any variable, header or map.
  */
 public final class Texts {
 
-  /** What services call an idempotency key. A key must never change, so it gets no new escaping. */
+  /** Matches names of idempotency keys. A key must never change, so new escaping rules skip it. */
   public static final Pattern KEY_NAME = Pattern.compile("(?i)(?:idempoten[\\w-]*|request[-_]?id)");
 
-  /** Matches a value that URLEncoder has changed. */
+  /** Matches a URL-encoded value that contains at least one + or % escape. */
   private static final Pattern ENCODED = Pattern.compile("[\\w.*-]*+[+%][\\w.*+%-]*");
 
   private static final String PROPERTY = "callTexts";
@@ -39,17 +39,17 @@ public final class Texts {
 
   private Texts() {}
 
-  /** Only a call escapes values. What a handler stores stays as the route has written it. */
+  /** Enables escaping for an exchange. Only calls use it: a handler stores its text unescaped. */
   public static void turnOn(Exchange exchange) {
     exchange.setProperty(PROPERTY, new Texts());
   }
 
-  /** Returns null outside a call. */
+  /** Returns the exchange's instance, or null if the exchange is not running a call. */
   public static Texts of(Exchange exchange) {
     return (Texts) exchange.getProperty(PROPERTY);
   }
 
-  /** Returns an expression that, in a call, passes the original's result through the function. */
+  /** Wraps an expression so that the function post-processes its result, but only in a call. */
   public static Expression afterwards(Expression original, BiFunction<Texts, Object, ?> function) {
     return wrap(
         original,
@@ -60,7 +60,8 @@ public final class Texts {
   }
 
   /**
-   * A key is made of the result, so its JSON is not escaped yet, and its numbers keep exponents.
+   * Wraps an expression from which an idempotency key is built. The key must never change, so JSON
+   * in the result is not escaped yet, and numbers keep their exponents.
    */
   public static Expression forKey(Expression original) {
     return wrap(
@@ -76,7 +77,7 @@ public final class Texts {
         });
   }
 
-  /** Returns an expression that also escapes values when a handler shares its route. */
+  /** Wraps an expression so that it escapes values even when the handler runs the call's route. */
   public static Expression evenInHandler(Expression original) {
     return wrap(
         original,
@@ -108,12 +109,12 @@ public final class Texts {
     };
   }
 
-  /** Returns null for anything that no template has made. */
+  /** Returns the recorded structure of a string, or null if no template produced the string. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
   }
 
-  /** Notes missing fields until the returned action is run. */
+  /** Starts recording whether a template reads a missing field. The returned action stops it. */
   public Runnable requireFields() {
     requiresFields = true;
     return () -> requiresFields = false;
@@ -125,7 +126,6 @@ public final class Texts {
     }
   }
 
-  /** Returns the function that has read the first missing field, or null. */
   public String missingField() {
     return missingField;
   }
@@ -145,8 +145,9 @@ public final class Texts {
   }
 
   /**
-   * Returns a template's result. JSON and HTML are escaped at once, so that any step may sign,
-   * parse or encode them. Other text waits until its use shows its format.
+   * Joins a template's pieces. JSON and HTML are escaped at once, so that any step may sign, parse
+   * or encode the result. Other text is escaped later, when its use in a request reveals its
+   * format.
    */
   String join(List<Piece> pieces) {
     String outline = Piece.outlineOf(pieces);
@@ -156,7 +157,7 @@ public final class Texts {
     return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
   }
 
-  /** Makes a string count as the route's own text. */
+  /** Marks a string as trusted text from the route, which is not escaped. */
   public Object own(Object constant) {
     return constant instanceof String text && find(text) == null
         ? join(List.of(new Own(text)))
@@ -174,7 +175,7 @@ public final class Texts {
         : value;
   }
 
-  /** Makes a string count as a template that consists of it. */
+  /** Wraps a string as a template with a single inserted value, so that it can be escaped. */
   public Object alone(Object value) {
     if (!(value instanceof String text)) {
       return value;
@@ -184,9 +185,9 @@ public final class Texts {
   }
 
   /**
-   * Escapes what a template has made for its use.
+   * Escapes the values in a rendered template, once the template is used as a URL or a body.
    *
-   * @param formatOf gets the outline, and returns null for plain text
+   * @param formatOf picks the format from the template's literal text, or null for plain text
    */
   public Object escape(Object value, Function<String, Format> formatOf) {
     if (!(find(value) instanceof Draft draft)) {
@@ -196,7 +197,7 @@ public final class Texts {
     return format == null ? readable(value) : remember(format.write(draft.pieces()));
   }
 
-  /** Writes out the numbers in a template's result, also in the fields of a map. */
+  /** Rewrites numbers without exponents, in a rendered template or in the fields of a map. */
   Object readable(Object value) {
     if (value instanceof Map<?, ?> map) {
       Map<Object, Object> fields = new LinkedHashMap<>(map);

@@ -4,17 +4,17 @@ import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.twinbox.handler.template.Format.Place;
 
-/** Keeps a value within one segment of a path, or one field of a query or a form. */
+/** Escapes a value so that it cannot break out of its path segment, query field or form field. */
 final class Url {
 
-  // Characters without a meaning in their place stay, so that repeated requests look as before.
+  // Harmless characters stay unescaped, so that a request retried after an upgrade is identical.
   private static final Escaper SEGMENT = new PercentEscaper("-._~!$'()*,:@&=+", false);
   private static final Escaper FIELD = new PercentEscaper("-._~!$'()*,:@/", false);
   private static final Escaper NESTED_FIELD = new PercentEscaper("-._~!$'()*,:@/=?;[]", false);
 
   private Url() {}
 
-  /** Whether a template adds segments or fields. */
+  /** Returns whether a nested template adds path segments or fields, instead of being one value. */
   static boolean continues(Format format, Piece template, Place place) {
     String before = place.before();
     String outline = template.outline();
@@ -36,7 +36,7 @@ final class Url {
     return isInQuery(format, place.before()) ? inField(format, value, place) : inPath(value, place);
   }
 
-  /** A value at the start may be a whole path, query or URI, unless it is a field's name. */
+  /** Returns whether a value starts the template and counts as a complete path, query or URI. */
   private static boolean isWhole(Format format, Piece value, Place place) {
     return place.before().isEmpty()
         && switch (format) {
@@ -53,7 +53,7 @@ final class Url {
         || before.startsWith("_&");
   }
 
-  /** Returns the beginning of the field that is open. */
+  /** Returns the part of the current query or form field that precedes the inserted value. */
   private static String field(Format format, String before) {
     int query = format == Format.QUERY || format == Format.FORM ? -1 : before.indexOf('?');
     return before.substring(Math.max(query, before.lastIndexOf('&')) + 1);
@@ -77,7 +77,8 @@ final class Url {
     if (!place.isNested()) {
       return FIELD.escape(text);
     }
-    // Versions up to 0.6.0 sent these unchanged, so only what would be misread is encoded.
+    // Twinbox up to 0.6.0 sent values in nested templates unescaped. To keep requests the same,
+    // encode only the characters that the service would misread.
     return format == Format.FORM
         ? text.replace("%", "%25").replace("&", "%26").replace("+", "%2B")
         : NESTED_FIELD.escape(text);
