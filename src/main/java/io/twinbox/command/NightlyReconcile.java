@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.env.Environment;
 
-/** Does in a running process what the CronJob with {@code reconcile --scheduled} does. */
+/** Runs the nightly reconcile inside {@code serve}, where there is no CronJob to start it. */
 public final class NightlyReconcile {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.reconcile");
@@ -21,7 +21,10 @@ public final class NightlyReconcile {
 
   private NightlyReconcile() {}
 
-  /** Blocks during a run, which opens connections outside the pool. It only logs a failure. */
+  /**
+   * Runs reconcile if it is due, and blocks until the run ends. The run opens connections outside
+   * the pool. A failure is logged, not thrown.
+   */
   public static void runIfDue(Environment folderSettings, DataSource folderPool) {
     String consumer = TopicSettings.reconciledAs(folderSettings);
     try {
@@ -50,7 +53,7 @@ public final class NightlyReconcile {
         log.info("The nightly reconcile of {} found nothing to repair.", consumer);
       }
     } catch (RuntimeException e) {
-      // Each run is billed, so only an outage is a reason for another attempt.
+      // BigQuery bills each run, so only an outage is rethrown to cause another attempt.
       if (SqlState.isTransient(e) || e instanceof UnreachableException) {
         throw e;
       }

@@ -6,13 +6,13 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file that stays as it is until a command has all of its new content. */
+/** A command's output file, which is overwritten only once the new content is complete. */
 final class OutputFile implements AutoCloseable {
   private final Path file;
   private final Path draft;
   final Writer writer;
 
-  /** Fails at once if the file cannot be written, so that BigQuery bills nothing. */
+  /** Checks that the file is writable now, before the command runs a billed BigQuery query. */
   OutputFile(Path file) throws IOException {
     Path existing = Files.exists(file) ? file : file.resolveSibling(".");
     if (Files.isDirectory(file) || !Files.isWritable(existing)) {
@@ -24,7 +24,10 @@ final class OutputFile implements AutoCloseable {
     writer = Files.newBufferedWriter(draft);
   }
 
-  /** Unlike a move, a copy keeps links and permissions, and works for /dev/stdout. */
+  /**
+   * Copies the temporary file to the output file. Unlike a move, a copy keeps links and
+   * permissions, and works for /dev/stdout.
+   */
   void save() throws IOException {
     writer.flush();
     try (OutputStream out = Files.newOutputStream(file)) {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** {@code pause --wait}: follows a pause until all processes have confirmed it. */
+/** Implements {@code pause --wait}: waits until all processes have confirmed the pause. */
 final class PauseWait {
 
   private static final String RUNNING = "still_running";
 
-  /** The row of {@code pause}, which is kept up to date. */
+  /** The row that the operation {@code pause} returned. Each poll updates this row. */
   private final Map<String, Object> pause;
 
   private final PrintWriter err;
@@ -24,12 +24,10 @@ final class PauseWait {
     this.err = err;
   }
 
-  /**
-   * @param pauses returns the rows of {@code pauses}
-   */
+  /** Polls the list of pauses until the paused work has stopped, or the timeout has passed. */
   void await(Supplier<List<Map<String, Object>>> pauses, int seconds) throws InterruptedException {
     Instant end = Instant.now().plusSeconds(seconds);
-    // The first row is from before the commit, so it may lack a process that has just started.
+    // Begin with a fresh read: the row from before the pause's commit may lack a new process.
     for (read(pauses); pause.get(RUNNING) != null && Instant.now().isBefore(end); read(pauses)) {
       wasSilent = pause.get("not_responding") instanceof Long processes && processes > 0;
       if (!lastReport.equals(pause.get(RUNNING))) {
@@ -50,7 +48,7 @@ final class PauseWait {
                 () -> new IllegalStateException("Somebody has ended the pause in the meantime.")));
   }
 
-  /** Says what runs, and returns whether that is nothing. */
+  /** Prints what is still running despite the pause, and returns true if nothing is. */
   boolean report() {
     if (pause.get(RUNNING) != null) {
       err.printf("The pause is in place, but this is still running: %s.%n", pause.get(RUNNING));

@@ -42,7 +42,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shows what a run of produce would do. */
 @Command(
     name = "preview",
     description =
@@ -178,7 +177,10 @@ final class PreviewCommand implements Callable<Integer> {
     return query.run(range, cost, progress, progress);
   }
 
-  /** This comes after the counts, because they show whether a new name is safe to accept. */
+  /**
+   * Throws if produce would refuse to start because a name in its settings has changed. Call this
+   * after printing the row counts, which show whether the new name is safe to accept.
+   */
   private void requireAcceptedNames(JdbcClient jdbc) {
     List<Finding> refusals =
         NameCheck.preview(jdbc, environment, new BigQueryConfiguration().tableFinder());

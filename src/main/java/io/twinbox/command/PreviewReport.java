@@ -30,7 +30,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** What preview prints and writes, and the options that choose it. */
+/** Prints the result of the command {@code preview}, and holds its output options. */
 final class PreviewReport {
 
   private record Group(Map<String, String> by, long events, Map<String, String> sums) {}
@@ -41,7 +41,7 @@ final class PreviewReport {
   private static final List<String> COLUMNS =
       List.of("watermark", "topic_name", "ordering_key", "attributes", "payload");
 
-  /** The bytes billed for each query. They are null if BigQuery hides them. */
+  /** The bytes billed for each query. A value is null if BigQuery does not report it. */
   final Map<Object, Long> costs = new HashMap<>();
 
   private final List<Group> groups = new ArrayList<>();
@@ -82,7 +82,7 @@ final class PreviewReport {
     return Stream.concat(by.stream(), sums.stream()).toList();
   }
 
-  /** Comes before BigQuery bills anything. Returns null without --csv. */
+  /** Opens the --csv file, or returns null. Call this first, to fail before a query is billed. */
   OutputFile openCsv() throws IOException {
     if (limit < 1) {
       throw new IllegalArgumentException("--limit must be at least 1.");
@@ -182,7 +182,7 @@ final class PreviewReport {
   void writeCsv(Connection outbox, Writer out) throws IOException, SQLException {
     Csv.header(
         Stream.of(List.of("event_key"), fields(), COLUMNS).flatMap(List::stream).toList(), out);
-    // The driver reads a few rows at a time only in a transaction. A row may have 10 MB.
+    // A row may be 10 MB, so fetch a few at a time. The driver does that only in a transaction.
     outbox.setAutoCommit(false);
     JdbcTemplate jdbc = Databases.jdbc(outbox).getJdbcTemplate();
     jdbc.setFetchSize(

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import picocli.CommandLine.Command;
 
-/** Runs produce once. */
 @Command(
     name = "produce",
     description =
@@ -33,7 +32,7 @@ record ProduceCommand(Environment environment, Consumer<String[]> application) i
     }
     Stream<String> once =
         Stream.of(
-            // Another process on this machine may have the port.
+            // Start no web server, because another local process may be using the port.
             "--spring.main.web-application-type=none",
             "--twinbox.routes=produce",
             "--twinbox.produce.interval=");

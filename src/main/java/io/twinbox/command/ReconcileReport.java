@@ -22,15 +22,15 @@ import java.util.stream.Stream;
 import org.springframework.util.StringUtils;
 
 /**
- * Prints what reconcile has found.
+ * Prints the results of the command {@code reconcile}.
  *
- * @param limit how many differences to show as text
- * @param isLog whether to leave out the groups, which may name people
+ * @param limit the maximum number of differences in the text output
+ * @param isLog whether the output is a log, which omits group names because they may name people
  */
 record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void print(ReconciledFolder folder) {
-    // Each consumer's inbox follows under its own folder.
+    // Omit the advice for "published" events: each consumer's own report shows what became of them.
     printStates(
         folder.states.stream()
             .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)
@@ -75,7 +75,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
           .filter(StringUtils::hasText)
           .forEach(text -> Lines.wrap(out, indent, text, indent.length()));
       if (state.repair() != null) {
-        // In one line, to be copied.
+        // The repair command is not wrapped, so that the operator can copy it.
         out.println(indent + state.repair());
       }
     }
@@ -117,7 +117,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
     for (Amount amount : amounts) {
       Map<String, Object> row = new LinkedHashMap<>();
       amount.group().forEach((name, value) -> row.put(name, Objects.toString(value, "(null)")));
-      // In capitals, so that they cannot be the name of a group's column.
+      // These headings are capitalised, so they cannot clash with the lower-case grouping columns.
       row.put("Column", amount.column());
       row.put(amount.side(), number(amount.bigQuery()));
       row.put("PostgreSQL", number(amount.postgres()));
@@ -136,7 +136,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
             : String.format(Locale.ROOT, "%,." + amount.scale() + "f", amount));
   }
 
-  /** Streams the differences, of which there may be millions. */
+  /** Prints the report as JSON. The differences are streamed, because there may be millions. */
   void printJson(List<ReconciledFolder> folders) throws IOException {
     JsonGenerator json =
         new ObjectMapper()

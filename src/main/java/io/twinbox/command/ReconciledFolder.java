@@ -24,25 +24,23 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/**
- * What reconcile finds for a topic or a consumer. Its differences can be read until it is closed.
- */
+/** Reconciles one topic or consumer. Its differences are readable until this object is closed. */
 final class ReconciledFolder implements AutoCloseable {
 
-  /** They take longer than a few seconds. */
+  /** Above this many events, the lookup takes more than a few seconds, so progress is printed. */
   private static final long MANY_EVENTS = 100_000;
 
   final Path dir;
   final List<State> states = new ArrayList<>();
   final List<Balance> balances = new ArrayList<>();
 
-  /** What was not compared, and why. */
+  /** Notes for the report that say what was not compared, and why. */
   final List<String> notes = new ArrayList<>();
 
-  /** What has kept the folder from being reconciled, or null. */
+  /** The error that prevented reconciling the folder, or null. */
   String error;
 
-  /** Whether there are events, but the query or the outbox had nothing to compare them with. */
+  /** Whether events exist, but the query or the outbox returned no rows to compare them with. */
   boolean readNothing;
 
   private final String program;
@@ -52,12 +50,14 @@ final class ReconciledFolder implements AutoCloseable {
   private Settlement settled;
   private String topic;
 
-  /** The earliest row whose event may still take effect, as far as is known. */
+  /** The time of the earliest known source row whose event may still be applied. */
   private Instant openSince = Instant.MIN;
 
   /**
-   * @param program how the commands that repair this folder begin
-   * @param mayLackOutbox whether an outbox without the topic means that it is in another database
+   * Prepares to reconcile a folder.
+   *
+   * @param program the prefix of the repair commands in the report, such as "twinbox"
+   * @param mayLackOutbox whether to assume another database if this outbox lacks the topic
    */
   ReconciledFolder(Path dir, String program, boolean mayLackOutbox, Consumer<String> progress) {
     this.mayLackOutbox = mayLackOutbox;
@@ -67,10 +67,12 @@ final class ReconciledFolder implements AutoCloseable {
   }
 
   /**
-   * Follows the events, and compares the amounts. If the former fails, it throws after the latter.
+   * Traces events from their source to the inbox, and compares amounts. If tracing fails, the
+   * amounts are still compared before the error is thrown.
    *
-   * @param from null for the previous period, and what is open from before it
-   * @param until null for now, and for amounts for where events have settled
+   * @param from the start, or null for the previous billing period plus older unresolved ranges
+   * @param until the end, or null for now. With null, amounts are compared only as far as they are
+   *     final
    */
   void reconcile(Environment settings, Instant from, Instant until, int limit, boolean scheduled)
       throws SQLException, IOException, InterruptedException {
@@ -129,7 +131,7 @@ final class ReconciledFolder implements AutoCloseable {
     return !KeyProperties.of(settings).parts().equals(List.of(KeyProperties.OUTBOX_ID));
   }
 
-  /** Follows the events as far as the keys and the database allow, and notes where that ends. */
+  /** Traces events from BigQuery through outbox and inbox, and notes any stage that is skipped. */
   private void followEvents(
       Environment settings, Connection outbox, Instant until, int limit, TotalsReconciler ledger)
       throws InterruptedException {
@@ -168,7 +170,7 @@ final class ReconciledFolder implements AutoCloseable {
     }
   }
 
-  /** Returns why booking the differences of a result could count an amount twice, or null. */
+  /** Returns why correcting the ledger by the differences could book an amount twice, or null. */
   String whyUnsafe(Balance balance, List<ReconciledFolder> all, List<String> ignoredTopics) {
     if (balance.result() != Balance.Result.DIFFERENT || balance.reason() != null) {
       return balance.result() == Balance.Result.BALANCED ? null : balance.reason();
@@ -203,12 +205,12 @@ final class ReconciledFolder implements AutoCloseable {
     return name.equals(topic) && Folders.hasQuery(dir);
   }
 
-  /** How many events are on their way. */
+  /** Returns the number of events that are still in flight. */
   long pending() {
     return states.stream().filter(State::pending).mapToLong(State::events).sum();
   }
 
-  /** Whether there was nothing to compare, and no mistake is to blame for that. */
+  /** Whether the folder had nothing to compare, and no error or misnamed file is the cause. */
   boolean isEmpty() {
     return error == null
         && states.isEmpty()

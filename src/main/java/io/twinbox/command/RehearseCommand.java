@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Shows what an edited handler would have done differently. */
 @Command(
     name = "rehearse",
     description = {

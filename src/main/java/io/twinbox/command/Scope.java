@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import org.springframework.core.env.Environment;
 
-/** What an operation that reads has looked at, so that no answer hides a wrong selection. */
+/**
+ * Decides which topics a read-only operation covers, and tells the user, so that a wrong --topic or
+ * --consumer does not go unnoticed.
+ */
 final class Scope {
   interface Look {
     Result with(Environment settings) throws SQLException;
@@ -25,11 +28,11 @@ final class Scope {
   private static final Set<String> ALWAYS_WHOLE =
       Set.of("accept-name", "doubts", "failure-group", "outcome", "pauses", "status");
 
-  /** The statements of these need a topic. The other lists cover all topics without one. */
+  /** The operations whose SQL needs a topic. If none is selected, they run once for each topic. */
   private static final Set<String> FOR_EACH_TOPIC =
       Set.of("overview", "per-minute", "produce-rejects", "produce-runs");
 
-  /** The function outbox_keys_from may stop counting at this number. */
+  /** The number of matching event keys at which the SQL of {@code search} may stop counting. */
   private static final int MANY_KEYS = 1000;
 
   private final SqlFile file;
@@ -52,12 +55,13 @@ final class Scope {
     return (topic + consumer).isEmpty() && file.isBuiltIn() && FOR_EACH_TOPIC.contains(file.name());
   }
 
-  /** If nothing is selected, returns the rows of all topics, each with the name of its own. */
+  /** Runs the operation. If it needs a topic and none is selected, runs it for every topic. */
   Result run(Databases databases, Look look) throws SQLException {
     if (!isForEachTopic()) {
       return look.with(settings);
     }
-    // Consumers of other publishers have no topic. The look without one finds all consumers again.
+    // Consumers of external publishers are recorded with an empty topic. A query for that topic
+    // returns all consumers again, so it runs last and its repeated rows are dropped.
     List<String> topics =
         RecordedName.in(databases).stream()
             .map(RecordedName::topic)
@@ -84,7 +88,7 @@ final class Scope {
         rows, List.of(), false, false, false, leftOut == null ? null : leftOut + rows.size(), null);
   }
 
-  /** The operation event has a row even for an id that it does not find. */
+  /** Whether every id was found. The operation "event" returns a row even for an unknown id. */
   private static boolean hasFoundAll(Result result) {
     return !result.rows().isEmpty()
         && result.rows().stream()
@@ -96,7 +100,7 @@ final class Scope {
                         && row.get("applied_at") == null);
   }
 
-  /** Returns what a reader has to know about this result, or null. */
+  /** Returns a note that says which topics or consumers the result covers, or null. */
   String note(Result result, Map<String, String> arguments) {
     if (!file.isBuiltIn() || isForEachTopic()) {
       return null;

@@ -18,8 +18,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Runs a command line that has --topic or --consumer. It is parsed a second time with the selected
- * settings, because their folder may have operations of its own.
+ * Runs a command line that has --topic or --consumer. The line is parsed again with the selected
+ * folder's settings, because that folder may define additional commands.
  */
 final class SelectedRun {
   private final CommandLine line;
@@ -27,7 +27,7 @@ final class SelectedRun {
   private final LocalRunSettings localRun;
   private final Function<Environment, CommandLine> lineFor;
 
-  /** Adds the options to the commands that take them. */
+  /** Adds --topic, --consumer and --source to the commands that accept them. */
   SelectedRun(
       CommandLine line,
       Environment environment,
@@ -37,7 +37,7 @@ final class SelectedRun {
     this.environment = environment;
     this.localRun = localRun;
     this.lineFor = lineFor;
-    // A consumer may be called audit.
+    // Allow a command's name as an option's value, because a consumer may be named "audit".
     line.setAllowSubcommandsAsOptionParameters(true);
     Selection.addTo(line.getCommandSpec(), false);
     for (CommandLine command : line.getSubcommands().values()) {
@@ -51,7 +51,7 @@ final class SelectedRun {
     return command.userObject() instanceof OperationCommand || Selector.appliesTo(command.name());
   }
 
-  /** An unknown command may be an operation of the selected folder, or of one below this one. */
+  /** Retries an unknown command, which the selected folder or a subfolder may define. */
   OptionalInt retry(ParameterException mistake) {
     if (!mistake.getCommandLine().equals(line)
         || line.getParseResult().unmatched().isEmpty()
@@ -62,7 +62,10 @@ final class SelectedRun {
     return run();
   }
 
-  /** Returns the exit code, or nothing if the command already has the right settings. */
+  /**
+   * Runs the command with the selected folder's settings, and returns its exit code. Returns empty
+   * without running the command if the current settings are already the right ones.
+   */
   OptionalInt run() {
     ParseResult parsed = line.getParseResult();
     try {

@@ -64,12 +64,12 @@ final class ServeCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Map<String, String> options = Input.settings(spec, others);
     requireProject();
-    // Otherwise a pool tests its connection before each poll, which doubles the idle transactions.
+    // Keep Hikari from testing a connection before each poll, which doubles the idle transactions.
     System.getProperties().putIfAbsent("com.zaxxer.hikari.aliveBypassWindowMs", "6000");
     try (ProjectService service = new ProjectService(project, without, System.getenv(), options)) {
       StartupException.throwIfAny(mistakes(service.settings()));
       service.load(connections);
-      // Until here there is no work to finish, so a signal ends the process at once.
+      // Add the shutdown hook only after loading. Until then, a signal may end the process at once.
       Runtime.getRuntime().addShutdownHook(new Thread(service::close));
       service.start(NightlyReconcile::runIfDue);
       Thread.currentThread().join();
@@ -85,7 +85,7 @@ final class ServeCommand implements Callable<Integer> {
           "There is no topic in %s. Pass the project's folder, which contains the folder topics."
               .formatted(project));
     }
-    // Without the other folders, it could publish with the wrong settings, or use another's secret.
+    // Reject a subfolder: served alone, it could use wrong settings or another consumer's secret.
     Path whole = Folders.project(project).orElse(project);
     if (Folders.absolute(project).startsWith(whole.resolve("topics"))) {
       throw new IllegalArgumentException(
@@ -94,7 +94,7 @@ final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  /** Finds what needs no database, and what a folder would not notice until it has work. */
+  /** Finds, without a database, mistakes that would show only once a folder has work to do. */
   private List<Finding> mistakes(List<ConfigurableEnvironment> folders) {
     List<Path> dirs = Folders.in(List.of(project));
     List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));

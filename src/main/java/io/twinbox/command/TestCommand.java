@@ -33,7 +33,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs the tests of topics and consumers. */
 @Command(
     name = "test",
     description = {
@@ -92,9 +91,6 @@ final class TestCommand implements Callable<Integer> {
     from = id;
   }
 
-  /**
-   * @param local null in twinbox.jar
-   */
   TestCommand(Environment environment, LocalBackends local) {
     this.local = local;
     this.environment = environment;

@@ -32,7 +32,7 @@ import org.springframework.validation.FieldError;
 import org.springframework.validation.Validator;
 import org.springframework.validation.beanvalidation.SpringValidatorAdapter;
 
-/** Finds values that a process would reject at start-up, by binding them as it does. */
+/** Finds settings that would be rejected at start-up, by binding them with Spring's binder. */
 public final class BindingCheck {
 
   private static final Map<Class<?>, String> TYPE_DESCRIPTIONS =
@@ -62,7 +62,7 @@ public final class BindingCheck {
 
   private static Map<Class<?>, String> findSettingsClasses() {
     Map<Class<?>, String> holders = new LinkedHashMap<>();
-    // docs/configure.md says when to change one of these.
+    // Check the connection pool's settings too, because docs/configure.md documents one of them.
     holders.put(HikariConfig.class, "spring.datasource.hikari");
     var scanner = new ClassPathScanningCandidateComponentProvider(false);
     scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class));
@@ -110,7 +110,7 @@ public final class BindingCheck {
   }
 
   private static Finding invalid(String topicDir, String name, FieldError error) {
-    // A constraint on several settings is a boolean method, and its message names them.
+    // A constraint across several settings is a boolean method, whose message names the settings.
     boolean several = error.getRejectedValue() instanceof Boolean;
     return at(
         topicDir,
@@ -133,7 +133,7 @@ public final class BindingCheck {
             text.getLocation().getLine() + 1,
             problem,
             remedy)
-        // Spring does not say where an empty value is, or which of several settings is wrong.
+        // Report line 1: Spring gives no position for an empty value or a multi-setting constraint.
         : written == null
             ? new Finding(
                 Path.of(topicDir, PropertiesFileCheck.FILE).toString(), 1, problem, remedy)

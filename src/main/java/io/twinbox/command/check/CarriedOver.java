@@ -13,7 +13,7 @@ import org.apache.camel.support.EndpointHelper;
 
 /**
  * Finds requests that seem to rely on the response, path, query or method of the previous request.
- * Plain Camel would send those again, and so did 0.3.0, but Twinbox clears them.
+ * Plain Camel and Twinbox 0.3.0 carry these values over, but Twinbox now clears them.
  */
 public record CarriedOver(CamelContext camel) {
 
@@ -40,9 +40,7 @@ public record CarriedOver(CamelContext camel) {
     return warnings;
   }
 
-  /**
-   * @param preparation the steps since the request before it
-   */
+  /** A step that sends an HTTP request, with the steps between the previous request and it. */
   private record Request(ToDefinition step, List<ProcessorDefinition<?>> preparation) {
 
     boolean sets(String header) {
@@ -57,7 +55,7 @@ public record CarriedOver(CamelContext camel) {
           : sets("CamelHttpQuery");
     }
 
-    /** Whether no step reads or replaces the body that the previous request has left. */
+    /** Whether the steps before this request neither read nor replace the previous response. */
     boolean ignoresBody() {
       return preparation.stream()
           .allMatch(

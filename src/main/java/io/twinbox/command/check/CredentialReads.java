@@ -13,7 +13,7 @@ import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.ToDefinition;
 
-/** Finds the steps of a call that read a header which {@code outputHeader} fills. */
+/** Finds steps that read a header set by {@code outputHeader}, which is a send-only credential. */
 record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   List<Finding> find() {
@@ -28,7 +28,10 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
         .toList();
   }
 
-  /** A step that may get another value under this name, such as an attribute, gets only a note. */
+  /**
+   * Reports each step that reads the credential header. If the header may hold another value at
+   * that step, such as a message attribute, the finding is a note instead of a warning.
+   */
   private List<Finding> find(ProcessorDefinition<?> lookup, String header) {
     String name = "header." + header;
     Pattern parameter =

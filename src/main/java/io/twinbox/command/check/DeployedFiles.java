@@ -19,9 +19,6 @@ final class DeployedFiles {
 
   private DeployedFiles() {}
 
-  /**
-   * @param used the files that the routes use
-   */
   static List<Finding> check(Path topicDir, List<Path> used) {
     Kustomization lists = new Kustomization(topicDir);
     List<Finding> findings = new ArrayList<>();
@@ -39,7 +36,7 @@ final class DeployedFiles {
     return findings;
   }
 
-  /** Adds first, because a list that has become empty has no place to add to. */
+  /** Fixes the file list. Additions precede removals, because an empty list cannot be added to. */
   static void fix(Path topicDir, List<Path> used, Consumer<String> changes) {
     for (String file : missing(new Kustomization(topicDir), topicDir, used)) {
       Kustomization lists = new Kustomization(topicDir);
@@ -48,7 +45,10 @@ final class DeployedFiles {
     Kustomization.removeAll(topicDir, lists -> gone(lists, topicDir), changes);
   }
 
-  /** Without any list, the files get to the pods in another way. */
+  /**
+   * Returns the needed files that kustomization.yaml does not list. If it lists no files at all,
+   * the files are deployed in another way, and none counts as missing.
+   */
   private static List<String> missing(Kustomization lists, Path topicDir, List<Path> used) {
     List<Path> deployed =
         lists.files().stream().map(file -> topicDir.resolve(file.path()).normalize()).toList();
@@ -64,7 +64,7 @@ final class DeployedFiles {
         .toList();
   }
 
-  /** The files with names that Twinbox reads, and those that the routes use. */
+  /** Returns the files to deploy: those that Twinbox reads by name, and those that routes use. */
   private static List<String> needed(Path topicDir, List<Path> used) {
     return Folders.list(topicDir, "*").stream()
         .filter(Files::isRegularFile)

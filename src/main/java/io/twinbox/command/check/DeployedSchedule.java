@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Keeps the CronJob produce on its topic's schedule. A transformer overrides a team's patch. */
+/**
+ * Keeps the schedule of the CronJob {@code produce} equal to the topic's schedule setting. It uses
+ * a Kustomize transformer, because a transformer overrides the user's own patches.
+ */
 public final class DeployedSchedule {
 
   private static final String TRANSFORMER =
@@ -19,7 +22,7 @@ public final class DeployedSchedule {
 
   private DeployedSchedule() {}
 
-  /** Returns the difference. With a consumer of changes, it fixes the difference if it can. */
+  /** Reports a CronJob with the wrong schedule, or tries to fix it if {@code changes} is set. */
   public static List<Finding> check(Path dir, Consumer<String> changes) {
     Path file = dir.resolve(Kustomization.FILE);
     Schedule schedule = Schedule.of(TopicSettings.read(dir, Map.of()));

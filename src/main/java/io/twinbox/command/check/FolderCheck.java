@@ -24,25 +24,23 @@ import org.apache.camel.model.RouteDefinition;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** What {@code check} checks in a folder: its settings, routes, SQL, query and deployed files. */
+/** Checks one folder's settings, routes, SQL, query and list of deployed files. */
 public final class FolderCheck {
 
   private FolderCheck() {}
 
   /**
-   * Returns the mistakes.
+   * Returns the mistakes in a topic's or consumer's folder.
    *
-   * @param database parses the statements; null if there is none to ask
-   * @param warnings gets what is probably a mistake, but may be right
+   * @param database the database that parses the SQL statements, or null if none is available
+   * @param warnings receives the findings that are probably, but not certainly, mistakes
    */
   public static List<Finding> check(Path topicDir, DataSource database, Consumer<Finding> warnings)
       throws SQLException {
     return check(topicDir, database, warnings, statement -> {});
   }
 
-  /**
-   * @param statements gets those of the handler and the call, if these have no mistakes
-   */
+  /** Checks a folder. If its routes are valid, passes their SQL to {@code statements}. */
   public static List<Finding> check(
       Path topicDir,
       DataSource database,
@@ -68,13 +66,14 @@ public final class FolderCheck {
     try {
       findings.addAll(DeployedFiles.check(topicDir, used));
     } catch (StartupException | YamlEngineException e) {
-      // The same as above, or of kustomization.yaml.
+      // Report an invalid kustomization.yaml. Other errors here repeat an earlier finding, and
+      // distinct() removes them.
       findings.addAll(CamelErrors.findings("kustomization.yaml", e));
     }
     return findings.stream().distinct().toList();
   }
 
-  /** Returns what is probably wrong with the requests of a folder that has been guarded. */
+  /** Returns warnings about call.camel.yaml. {@code folder.guard} must have been called first. */
   public static List<Finding> warningsOfCall(ConsumerFolder folder) {
     CamelContext camel = folder.camel();
     List<RouteDefinition> routes = folder.callDefinitions();
@@ -109,7 +108,7 @@ public final class FolderCheck {
     try {
       DeployedFiles.fix(topicDir, used, changes);
     } catch (YamlEngineException e) {
-      // The check reports it.
+      // Leave invalid YAML unfixed. The method check() reports the syntax error.
     }
   }
 }

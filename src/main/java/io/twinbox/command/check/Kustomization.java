@@ -26,15 +26,14 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** The lists of a kustomization.yaml. An edit leaves the rest of the text as it is. */
+/** Reads and edits the lists in a kustomization.yaml, and preserves the rest of its text. */
 public final class Kustomization {
 
   public static final String FILE = "kustomization.yaml";
 
-  /** An item of a list. */
   public record Entry(SequenceNode list, ScalarNode item) {
 
-    /** An item is a path, or NAME=PATH. */
+    /** Returns the path of this list item, which is written as PATH or NAME=PATH. */
     public String path() {
       return item.getValue().replaceFirst("^.*=", "");
     }
@@ -73,7 +72,7 @@ public final class Kustomization {
     return value(root, "transformers").flatMap(Kustomization::entries).toList();
   }
 
-  /** Returns the files of all ConfigMaps. Those of the one that pods mount, topic, come last. */
+  /** Returns the files of all ConfigMaps. The ConfigMap "topic", which pods mount, comes last. */
   public List<Entry> files() {
     return value(root, "configMapGenerator")
         .flatMap(Kustomization::items)
@@ -83,7 +82,7 @@ public final class Kustomization {
         .toList();
   }
 
-  /** Returns the envs or the literals of the ConfigMap environment. */
+  /** Returns the list "envs" or "literals" of the ConfigMap named "environment". */
   public List<String> environment(String list) {
     return value(root, "configMapGenerator")
         .flatMap(Kustomization::items)
@@ -114,7 +113,7 @@ public final class Kustomization {
         .map(item -> new Entry((SequenceNode) list, (ScalarNode) item));
   }
 
-  /** Saves the file with a path after this entry. Read it again for another edit. */
+  /** Inserts a path after the entry, and saves the file. A further edit needs a new instance. */
   public String addAfter(Entry entry, String path) {
     String item = path.matches("[A-Za-z_][\\w.-]*") ? path : "'" + path.replace("'", "''") + "'";
     int end = end(entry);
@@ -128,7 +127,7 @@ public final class Kustomization {
     return "%s: added %s".formatted(file, path);
   }
 
-  /** Saves a folder's file without the unwanted entries, and reports each of them. */
+  /** Removes the unwanted entries from a folder's kustomization.yaml, and reports each removal. */
   public static void removeAll(
       Path dir, Function<Kustomization, List<Entry>> unwanted, Consumer<String> changes) {
     for (int i = unwanted.apply(new Kustomization(dir)).size(); i > 0; i--) {
@@ -152,14 +151,15 @@ public final class Kustomization {
     } else if (match(end, "[ \\t]*,[ \\t]*") > end) {
       save(start, match(end, "[ \\t]*,[ \\t]*"), "");
     } else {
-      // A list may end with a comma, but it looks better without.
+      // Remove the comma before the last item too. A trailing comma is valid YAML, but untidy.
       save(text.startsWith(", ", start - 2) ? start - 2 : start, end, "");
     }
     return "%s: removed %s".formatted(file, entry.path());
   }
 
   private int end(Entry entry) {
-    // An alias has the position of its anchor, and a block ends in the next line.
+    // Refuse to edit a YAML alias or block scalar, because the parser's positions do not fit: an
+    // alias has the position of its anchor, and a block scalar ends on the next line.
     if (entry.item.getAnchor().isPresent()
         || entry.item.getScalarStyle().toString().matches("[|>]")) {
       throw cannotFix(entry.line(), "this entry is not a plain name");
@@ -196,7 +196,7 @@ public final class Kustomization {
   private void save(int from, int to, String replacement) {
     String edited = text.substring(0, from) + replacement + text.substring(to);
     try {
-      // Throws if an unusual notation has made the edit invalid.
+      // Parse before saving, because unusual YAML notation may have made the edit invalid.
       parse(edited);
       Files.writeString(file, edited);
     } catch (IOException | YamlEngineException e) {

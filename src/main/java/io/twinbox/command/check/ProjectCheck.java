@@ -61,7 +61,7 @@ public final class ProjectCheck {
     return findings;
   }
 
-  /** Finds consumers with the name of another one. That is right only in separate databases. */
+  /** Finds consumers that share a name, which works only if they use separate databases. */
   public static List<Finding> sharedNames(List<Path> folders) {
     List<Finding> findings = new ArrayList<>();
     Map<String, Path> consumers = new HashMap<>();
@@ -94,7 +94,7 @@ public final class ProjectCheck {
         .map(finding -> finding.asNoteBefore(Edition.V0_9));
   }
 
-  /** Returns the topic, service and suffix of each key, unless the suffix is computed. */
+  /** Returns topic + service URL + suffix for each idempotency key whose suffix is constant. */
   private static Stream<String> keys(Path dir) {
     String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";
     if (topic.isEmpty() || setting(dir, "twinbox.consume.repeat-call").matches("0\\D*")) {
@@ -111,10 +111,7 @@ public final class ProjectCheck {
         .flatMap(suffix -> SERVICE.matcher(call).results().map(to -> topic + to.group(1) + suffix));
   }
 
-  /**
-   * Returns a folder's setting, or an empty string if it depends on a variable that is not set
-   * here.
-   */
+  /** Returns a folder's setting, or an empty string if it depends on an unset variable. */
   private static String setting(Path dir, String name) {
     if (!Files.exists(dir.resolve(PropertiesFileCheck.FILE))) {
       return "";
@@ -122,7 +119,7 @@ public final class ProjectCheck {
     try {
       return TopicSettings.read(dir, Map.of()).getProperty(name, "");
     } catch (RuntimeException e) {
-      // If it is a mistake, the folder's own check reports it.
+      // Ignore an unreadable setting here. If it is a mistake, FolderCheck reports it.
       return "";
     }
   }

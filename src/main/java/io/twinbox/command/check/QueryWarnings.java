@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /**
- * Finds what probably loses or repeats events, by the text of a query alone. In doubt it is silent:
- * a test with several runs can tell.
+ * Finds patterns in a query's text that probably lose or repeat events. Uncertain cases are not
+ * reported, because a test with several {@code runs} can decide them.
  */
 public final class QueryWarnings {
 
@@ -34,7 +34,10 @@ public final class QueryWarnings {
   private static final String UNSTABLE =
       String.join("|", "GENERATE_UUID|RAND|SESSION_USER", CLOCK, SINCE, UNTIL);
 
-  /** Not those that pick the newest row, which is among the rows after @since. */
+  /**
+   * The aggregate functions whose result is wrong if a @since filter hides older rows. Functions
+   * that pick the newest row are not listed, because that row passes the filter.
+   */
   private static final String AGGREGATE =
       "SUM|COUNT|COUNTIF|AVG|MIN|MAX|MIN_BY|(STRING|ARRAY|ARRAY_CONCAT)_AGG|(LOGICAL|BIT)_(AND|OR|XOR)|APPROX_.*|(STDDEV|VAR|PERCENTILE)_.*|STDDEV|VARIANCE|LAG";
 
@@ -134,14 +137,12 @@ public final class QueryWarnings {
       return false;
     }
     boolean picksOne = call.inside().stream().anyMatch(token -> token.is("LIMIT"));
-    // The highest version is that of the newest row.
+    // MAX in the event key is safe: the highest version is in the newest row, which @since selects.
     boolean isVersion = call.is("MAX") && key.contains(use);
     return call.is(NUMBERING) ? key.contains(use) : call.is(AGGREGATE) && !picksOne && !isVersion;
   }
 
-  /**
-   * @param alias of the source whose rows are filtered; empty if that is not known
-   */
+  /** Warns if the @since filter on table {@code alias} ("" if unknown) skews an aggregate. */
   private void findPartial(List<Use> aggregates, String alias, Condition filter) {
     List<Use> partial =
         aggregates.stream()
@@ -152,7 +153,7 @@ public final class QueryWarnings {
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
-    // Such as the lines of each order that has changed.
+    // Aggregating an unfiltered table is fine, such as summing all lines of each changed order.
     Set<String> summed =
         partial.stream()
             .flatMap(use -> names(use.token().inside()))
@@ -170,7 +171,7 @@ public final class QueryWarnings {
     }
   }
 
-  /** Whether all rows of a group pass the filter together. */
+  /** Whether the filter keeps or drops all rows of a group together, and never splits a group. */
   private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
     if (!Use.shareColumn(group, filter.uses)) {
       return false;
@@ -205,7 +206,7 @@ public final class QueryWarnings {
     return call.next() != null && call.next().is("OVER") ? call.next().inside() : null;
   }
 
-  /** Returns the conditions on @since that a query's rows have passed, by their source's alias. */
+  /** Returns the @since conditions that filter a SELECT's input, keyed by table alias. */
   private Map<String, Condition> sinceFilters(Select select) {
     Map<String, Condition> filters = sinceFilters.get(select);
     if (filters != null) {
@@ -226,7 +227,10 @@ public final class QueryWarnings {
     return found;
   }
 
-  /** A source that lists the groups with new rows does not hide any of their rows. */
+  /**
+   * Adds a subquery's @since filters to those of the outer query. A subquery that groups its rows
+   * is skipped, because it only lists the changed groups and hides none of their rows.
+   */
   private void inherit(Select source, String alias, Map<String, Condition> filters) {
     if (source != null
         && source.clause("GROUP").isEmpty()
@@ -265,9 +269,6 @@ public final class QueryWarnings {
                     "Use it only to end the range that @since begins. To wait until a period is over, compare with CURRENT_TIMESTAMP(). docs/query.md has recipes for closed periods and for APPENDS."));
   }
 
-  /**
-   * @param range the conditions on @since
-   */
   private static boolean usesUntilAsNow(Condition condition, List<Use> range, List<Use> watermark) {
     List<Use> uses = condition.uses;
     Set<String> columns = Use.columns(uses);
@@ -280,7 +281,7 @@ public final class QueryWarnings {
     if (!Use.shareColumn(uses, range) && !Use.shareColumn(uses, watermark)) {
       return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
     }
-    // Rows that should wait: @until is moved back, or their time is moved ahead.
+    // Subtracting from @until, or adding to a row's time, shows that @until is meant as "now".
     for (List<Token> tokens : Token.split(condition.tokens, COMPARISON)) {
       List<Use> side = condition.select.trace(tokens);
       String shift = has(side, UNTIL) ? ".*_(SUB|DIFF)|-" : ".*_ADD|\\+";

@@ -13,9 +13,7 @@ public final class RemovedFolders {
 
   private RemovedFolders() {}
 
-  /**
-   * @param changes null to change nothing
-   */
+  /** Warns of entries for deleted folders, or removes the entries if {@code changes} is set. */
   public static void check(List<Path> roots, Consumer<String> changes, Consumer<Object> warnings) {
     Path here = Folders.absolute(Path.of(""));
     List<Path> deployDirs =
@@ -42,7 +40,10 @@ public final class RemovedFolders {
     }
   }
 
-  /** Git leaves a folder behind if it has ignored files. */
+  /**
+   * Returns the listed folders that have been removed. It looks for their kustomization file,
+   * because Git leaves a removed folder on disk if it contains ignored files.
+   */
   private static List<Entry> gone(Kustomization lists, Path dir, List<Path> roots) {
     return lists.resources().stream()
         .filter(entry -> entry.path().matches("\\.\\./topics/.*(?<!\\.yaml|\\.yml|\\.json)"))

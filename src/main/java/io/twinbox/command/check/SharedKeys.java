@@ -34,7 +34,7 @@ public final class SharedKeys {
   private final Map<String, RouteDefinition> routes = new HashMap<>();
   private final Set<Finding> warnings = new LinkedHashSet<>();
 
-  /** The method that headers have chosen for the next request. */
+  /** The HTTP method that the route's headers have set for the next request, or null. */
   private String method;
 
   private SharedKeys(CamelContext camel) {
@@ -49,7 +49,7 @@ public final class SharedKeys {
   }
 
   private boolean follow(String entry, boolean used) {
-    // Taken out while it is walked, because a route may call itself.
+    // Remove the route from the map while visiting it, because a route may call itself.
     RouteDefinition route = routes.remove(entry);
     if (route == null) {
       return used;
@@ -59,7 +59,7 @@ public final class SharedKeys {
     return usedAfter;
   }
 
-  /** Returns whether a request may have used the key that is set after these steps. */
+  /** Returns whether, after these steps, the current idempotency key may already have been used. */
   private boolean walk(List<ProcessorDefinition<?>> steps, boolean usedBefore) {
     boolean used = usedBefore;
     for (ProcessorDefinition<?> step : steps) {
@@ -72,7 +72,7 @@ public final class SharedKeys {
       } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
         used = walk(step.getOutputs(), walk(step.getOutputs(), used));
       } else if (step.getShortName().equals("doCatch")) {
-        // It follows a rejected request, which has not used up the idempotency key.
+        // A doCatch follows a rejected request, so the idempotency key counts as unused there.
         used |= walk(step.getOutputs(), false);
       } else {
         used = walk(step.getOutputs(), used && !setsKey(step));
@@ -83,7 +83,7 @@ public final class SharedKeys {
   }
 
   private boolean choose(ChoiceDefinition choice, boolean used) {
-    // Each branch is walked, for its warnings.
+    // Do not short-circuit: every branch must be visited to collect its warnings.
     return Steps.branches(choice).stream().map(steps -> walk(steps, used)).toList().contains(true);
   }
 

@@ -22,18 +22,21 @@ import org.apache.camel.model.language.SimpleExpression;
 /** Finds the places in a call where Twinbox cannot tell how to escape a value. */
 public final class TemplateCheck {
 
-  /** Matches a function that hands a template on as it is. */
+  /** Matches a Simple function that passes a template on unchanged, so escaping still works. */
   private static final Pattern KEEPS_PIECES =
       Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
 
-  /** Finds what gives JSON, a form or a URL its structure. */
+  /** Matches the punctuation that marks a text as JSON, form data or a URL. */
   private static final Pattern STRUCTURE = Pattern.compile("\"\\s*:|^[{/]|[\\w\\]]=|://");
 
   private final List<ProcessorDefinition<?>> steps;
   private final Assignments assignments;
   private final List<Finding> notes = new ArrayList<>();
 
-  /** The names that hold a structure, and those of them whose values are not escaped yet. */
+  /**
+   * The names of the headers and variables that hold JSON, form data or a URL. The field {@code
+   * unescaped} has those whose inserted values are not escaped yet.
+   */
   private final Set<String> structured;
 
   private final Set<String> unescaped;
@@ -82,7 +85,7 @@ public final class TemplateCheck {
     return STRUCTURE.matcher(assignments.outline(value)).find();
   }
 
-  /** JSON and HTML are escaped at once. */
+  /** Whether a template's values are not escaped yet. JSON and HTML are escaped immediately. */
   private boolean isUnescaped(ExpressionDefinition value) {
     String outline = assignments.outline(value);
     return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);
@@ -108,7 +111,7 @@ public final class TemplateCheck {
     }
     for (String function : assignments.functions(value)) {
       List<String> names = Assignments.readBy(function);
-      // Such as replace, with a template and a value.
+      // Detect a function, such as replace, that inserts a value into a template.
       boolean fillsIn =
           names.size() > 1
               ? names.stream().anyMatch(structured::contains)

@@ -13,8 +13,8 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 
 /**
- * Finds a call that is made for every event, although the handler begins by skipping or rejecting
- * some. The call comes first, so those events would be charged and not booked.
+ * Finds a call that is made for every event, although the handler skips or rejects some events. The
+ * call runs before the handler, so a customer could be charged without a ledger entry.
  */
 final class UnconditionalCall {
 
@@ -22,7 +22,7 @@ final class UnconditionalCall {
   private static final Set<String> CONDITIONS = Set.of("choice", "filter", "validate");
   private static final Set<String> END_EARLY = Set.of("stop", "throwException");
 
-  /** Matches a value in a condition, or a whole condition in another language than simple. */
+  /** Matches a ${...} operand of a Simple condition, or a whole condition in another language. */
   private static final Pattern TESTED = Pattern.compile("\\$\\{[^{}]*}( != (null|''))?|^[^{]+$");
 
   private UnconditionalCall() {}
@@ -46,7 +46,10 @@ final class UnconditionalCall {
                     .asNoteBefore(has(steps, CONDITIONS) ? Edition.V0_9 : Edition.V0_7));
   }
 
-  /** A test for a missing value counts only if the handler has the same test. */
+  /**
+   * Whether a {@code validate} step in the call checks a value that the handler's condition also
+   * checks. A null check counts only if the handler has the same null check.
+   */
   private static boolean validatesTheSame(
       ProcessorDefinition<?> ofCall, ProcessorDefinition<?> ofHandler) {
     String conditions = Steps.expressions(ofHandler).stream().map(Steps::text).toList().toString();

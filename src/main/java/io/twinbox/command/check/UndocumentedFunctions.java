@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Finds functions that the local BigQuery has, and BigQuery's reference does not list. They stay
- * enabled, because BigQuery may have one without listing it, or gain it later.
+ * Finds SQL functions that the local BigQuery stand-in supports, but BigQuery does not document.
+ * The functions stay enabled, because BigQuery may support them anyway, now or later.
  */
 public final class UndocumentedFunctions {
 

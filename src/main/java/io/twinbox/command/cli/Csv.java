@@ -6,29 +6,31 @@ import java.io.Writer;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Writes files for spreadsheets. */
 public final class Csv {
 
-  /** What a spreadsheet shows unchanged: a word, a date, or a whole number that it can hold. */
+  /** Matches cells that a spreadsheet shows unchanged: words, dates and short whole numbers. */
   private static final Pattern SAFE_CELL =
       Pattern.compile("(?s)\\p{L}.*|\\d{4}-\\d\\d-\\d\\d|0|[1-9]\\d{0,10}|");
 
   private Csv() {}
 
   public static void header(List<String> names, Writer out) throws IOException {
-    // Without the byte order mark, Excel does not read UTF-8.
+    // Write a byte order mark, because Excel needs one to recognise UTF-8.
     out.write('\uFEFF');
     line(names.stream().map(Csv::text).toList(), out);
   }
 
-  /** No spreadsheet changes a JSON object, and with an apostrophe it would no longer be one. */
+  /**
+   * Quotes a CSV cell like {@link #text}, but never puts an apostrophe before a JSON object.
+   * Spreadsheets leave JSON unchanged anyway, and the apostrophe would make it invalid.
+   */
   public static String textOrJson(String value) {
     return value != null && value.startsWith("{")
         ? '"' + value.replace("\"", "\"\"") + '"'
         : text(value);
   }
 
-  /** An apostrophe keeps a spreadsheet from running =1+1, or from turning 007 into 7. */
+  /** Quotes a cell. A leading apostrophe stops spreadsheets from running =1+1 or making 007 a 7. */
   public static String text(String value) {
     if (value == null) {
       return "";

@@ -42,7 +42,7 @@ public final class Databases {
     this.inboxUrl = inboxUrl;
   }
 
-  /** A script may set SPRING_DATASOURCE_URL to the consumer's database, which leaves only one. */
+  /** Treats outbox and inbox as one database if their URLs are equal, as a script may set them. */
   public Databases distinct() {
     return inboxUrl.equals(environment.getProperty("spring.datasource.url"))
         ? new Databases(environment, "")
@@ -63,7 +63,7 @@ public final class Databases {
     return StringUtils.hasText(inboxUrl);
   }
 
-  /** Leaves out the primary database if a handler emits the topic's events in the consumer's. */
+  /** Uses the consumer's database as the outbox too, if only it has the topic's events. */
   public Databases forTopic() throws SQLException {
     String topic = environment.getProperty("topic.name", "");
     if (!hasSeparateInbox() || hasEvents(primary(), topic) || !hasEvents(inbox(), topic)) {
@@ -87,7 +87,7 @@ public final class Databases {
     if (!hasSeparateInbox()) {
       return primary();
     }
-    // If it is unreachable, this names the right setting.
+    // Connect once now, so that a connection error names the setting for the inbox's URL.
     connectToInbox().close();
     return dataSource(inboxUrl, INBOX);
   }
@@ -107,7 +107,7 @@ public final class Databases {
     }
   }
 
-  /** Uses the same isolation level as the pods, whatever the database's default is. */
+  /** Creates a data source with Twinbox's isolation level, whatever the database's default is. */
   private DataSource dataSource(String url, String login) {
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
     database.setTargetDataSource(
@@ -128,15 +128,15 @@ public final class Databases {
   }
 
   /**
-   * Lets statements on a connection to the outbox see the consumer's messages. From another
-   * database they are copied into temporary tables, which hide the tables of the same name.
+   * Makes the consumer's inbox tables readable on the outbox connection. If they are in another
+   * database, they are copied into temporary tables, which shadow the tables of the same name.
    */
   public void exposeInboxTo(Connection outbox, Instant since) throws SQLException, IOException {
     if (!hasSeparateInbox()) {
       return;
     }
     try (Connection inbox = connectToInbox()) {
-      // One snapshot: a message that takes effect meanwhile is in one of the copies.
+      // Copy all tables from one snapshot, so that a message applied meanwhile is not missed.
       inbox.setAutoCommit(false);
       inbox.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       copy(
@@ -168,7 +168,7 @@ public final class Databases {
                 "COPY (%s WHERE consumer = '%s' AND %s) TO STDOUT"
                     .formatted(select, consumer, condition))) {
       statement.execute("CREATE TEMPORARY TABLE %s AS %s WITH NO DATA".formatted(table, select));
-      // Built afterwards, it would need large temporary files.
+      // Create the index before the copy. Building it afterwards would need large temporary files.
       statement.execute(
           "CREATE INDEX ON pg_temp.%s (%s)".formatted(table, columns.split(",", 2)[0]));
       outbox

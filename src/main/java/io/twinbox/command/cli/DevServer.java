@@ -4,7 +4,7 @@ import io.twinbox.command.test.TestDatabase;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** The option that replaces the PostgreSQL in twinbox-dev.jar. */
+/** The option --dev-server, which names a server to use instead of the embedded PostgreSQL. */
 public final class DevServer {
 
   @Option(
@@ -15,7 +15,7 @@ public final class DevServer {
           "On your machine: create the throwaway database on this server, such as postgresql://postgres@localhost (default: TWINBOX_DEV_SERVER)")
   private String url;
 
-  /** Returns null for the jar's own PostgreSQL. */
+  /** Returns the server's URL, or null if the embedded PostgreSQL should be used. */
   public String url() {
     return url == null || url.isBlank() ? null : url;
   }

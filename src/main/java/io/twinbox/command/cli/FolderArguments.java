@@ -6,7 +6,6 @@ import java.util.List;
 import org.springframework.core.env.Environment;
 import picocli.CommandLine.Parameters;
 
-/** The folders that a command is given. */
 public final class FolderArguments {
 
   @Parameters(

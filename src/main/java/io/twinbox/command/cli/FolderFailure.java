@@ -8,12 +8,12 @@ import io.twinbox.errors.UnreachableException;
 import java.nio.file.Path;
 import org.springframework.core.env.Environment;
 
-/** Keeps what goes wrong in one folder from ending check or test for the others. */
+/** Lets the commands {@code check} and {@code test} continue after one folder has failed. */
 public final class FolderFailure {
 
   private FolderFailure() {}
 
-  /** Returns the failure as a mistake, or throws it if no folder is to blame. */
+  /** Returns the failure's message. Rethrows a failure that no folder caused, such as an outage. */
   public static String describe(Path folder, Throwable failure, Environment environment) {
     if (failure instanceof StartupException
         || failure instanceof IllegalArgumentException && failure.getMessage() != null) {

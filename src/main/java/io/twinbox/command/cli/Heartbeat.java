@@ -6,7 +6,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.function.Consumer;
 
-/** Prints lines of progress, and one of its own while a long statement reports none. */
+/** Prints progress messages, and "Still working" whenever there has been none for 15 seconds. */
 public final class Heartbeat implements Consumer<String>, AutoCloseable {
 
   private static final Duration MAX_SILENCE = Duration.ofSeconds(15);

@@ -16,9 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * Lists the commands by task, and adds an example to the help of each. The texts are in help.txt.
- */
+/** Lists the commands by task, and adds an example to each one's help. Texts are in help.txt. */
 @Command(name = "help", description = "Lists the commands, or explains one of them.")
 public final class Help implements Runnable {
   private record Entry(
@@ -63,7 +61,7 @@ public final class Help implements Runnable {
     return ENTRIES.stream().filter(it -> it.name.equals(command.getCommandName())).findFirst();
   }
 
-  /** A project's own operation gets its required options. */
+  /** Returns the example from help.txt, or builds one from the command's required options. */
   private static String example(CommandLine command) {
     String required =
         command.getCommandSpec().options().stream()

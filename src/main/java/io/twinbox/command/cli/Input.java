@@ -24,10 +24,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Parses options, and explains invalid ones in one line. */
 public final class Input {
 
-  /** How much of a range one query reads, such as 30d. */
+  /** Matches a value of --step, such as 30d, which is the time range that one query reads. */
   public static final Pattern STEP = Pattern.compile("[1-9]\\d*[smhd]");
 
-  /** PostgreSQL's formats, so that a time can be copied from one command's output into another. */
+  /** Accepts PostgreSQL's time formats, so that a command's output can be pasted into an option. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
           .parseCaseInsensitive()
@@ -37,7 +37,7 @@ public final class Input {
           .appendPattern("[ ][XXX][X]")
           .toFormatter();
 
-  /** Synonyms, so that every command accepts either name. */
+  /** Pairs of option names that are synonyms. A command that has one also accepts the other. */
   private static final Map<String, String> SAME_OPTION =
       Map.of("--id", "--ids", "--ids", "--id", "--since", "--from", "--from", "--since");
 
@@ -59,7 +59,7 @@ public final class Input {
     return false;
   }
 
-  /** Java replaces the bytes that the locale cannot decode, which would give another key. */
+  /** Rejects arguments that Java could not decode, because a garbled key is a different key. */
   public static boolean requireDecoded(
       Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
     if (arguments.stream().anyMatch(argument -> argument.contains("\uFFFD"))) {
@@ -70,7 +70,7 @@ public final class Input {
     return false;
   }
 
-  /** Reads a time, or a date, in UTC unless it says otherwise. */
+  /** Parses a timestamp or a date. Without an offset, the time zone is UTC. */
   public static Instant time(String text) {
     try {
       TemporalAccessor time = TIME.parse(text.strip());
@@ -91,7 +91,7 @@ public final class Input {
     }
   }
 
-  /** Prints the mistake and the remedy, and returns the exit code. */
+  /** Prints a usage error and how to fix it, and returns the exit code. */
   public static int explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
     String problem = mistake.getMessage();

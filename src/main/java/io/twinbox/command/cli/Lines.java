@@ -4,7 +4,6 @@ import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
 import java.util.Objects;
 
-/** Fits text into a terminal. */
 public final class Lines {
 
   public static final int WIDTH =
@@ -28,7 +27,7 @@ public final class Lines {
     out.println(line);
   }
 
-  /** Other people's text must not control the terminal. */
+  /** Turns line breaks and control characters into spaces, so data cannot control the terminal. */
   public static String oneLine(Object value) {
     return Objects.toString(value, "").replaceAll("[\\s\\p{Cc}]+", " ");
   }

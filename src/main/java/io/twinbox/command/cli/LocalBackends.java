@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
 
-/** What twinbox-dev.jar adds to the command line. Each backend starts when it is first needed. */
+/** The local PostgreSQL, BigQuery and commands of twinbox-dev.jar. Backends start on first use. */
 public interface LocalBackends {
 
   /**
@@ -23,35 +23,29 @@ public interface LocalBackends {
   /** Returns the settings for the local BigQuery, or none if this machine cannot run it. */
   Map<String, Object> bigQuery();
 
-  /**
-   * Returns the settings for the BigQuery of the local run, or none if this is another database.
-   */
+  /** Returns the local run's BigQuery settings, or none if the database is not a local run's. */
   Map<String, Object> bigQueryOfRun(DataSource database);
 
   /**
    * Loads the sample rows for a folder's query, and throws if they are invalid.
    *
-   * @param notes is told what is left out of them
-   * @param work gets the settings of a BigQuery that has them
+   * @param notes receives notes about sample data that could not be loaded
+   * @param work receives the settings of a local BigQuery that contains the rows
    */
   void withRows(Path folder, Consumer<String> notes, Consumer<Map<String, Object>> work);
 
   /** Compares a folder with the overlays and the Terraform configuration of its project. */
   List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings);
 
-  /** Finds what staging and production share, in the projects of these folders. */
+  /** Reports resources that staging and production share, in the projects of these folders. */
   default void checkEnvironments(
       List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {}
 
   List<Object> commands(Environment settings);
 
-  /**
-   * Returns the JDBC URL of the local run of a folder's project.
-   *
-   * @throws IllegalArgumentException says why there is none
-   */
+  /** Returns the JDBC URL of the project's {@code twinbox run}, or throws if none is running. */
   String databaseOfRun(Path folder);
 
-  /** Returns the login of a local run's database. The user's own overrides it. */
+  /** Returns the default credentials for a local run's database. User settings override them. */
   Map<String, Object> defaults();
 }

@@ -14,10 +14,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import picocli.CommandLine.ParseResult;
 
-/** Leads a command of twinbox-dev.jar to the run of its project, unless a database is set. */
+/** Connects a command to its project's active {@code twinbox run}, unless a database URL is set. */
 public final class LocalRunSettings {
 
-  /** The names under which these settings are added. */
+  /** The names of the Spring property sources that this class adds. */
   static final Set<String> SOURCES = Set.of("local", "run");
 
   private static final String LOOPBACK = "//127.0.0.1:";
@@ -28,9 +28,7 @@ public final class LocalRunSettings {
   private final Environment environment;
   private final LocalBackends local;
 
-  /**
-   * @param local null in twinbox.jar
-   */
+  /** Adds the local database's default login. {@code local} is null outside twinbox-dev.jar. */
   public LocalRunSettings(Environment environment, LocalBackends local) {
     this.environment = environment;
     this.local = local;
@@ -41,7 +39,7 @@ public final class LocalRunSettings {
     }
   }
 
-  /** The project is that of the command's folders, or else of TWINBOX_TOPIC_DIR or this folder. */
+  /** Finds the local run for the folder arguments, TWINBOX_TOPIC_DIR or the working directory. */
   public void find(ParseResult command) {
     if (local == null
         || command == null
@@ -56,7 +54,7 @@ public final class LocalRunSettings {
             .filter(Path.class::isInstance)
             .map(Path.class::cast)
             .toList();
-    // The folder of rehearse is an edited copy, which may be anywhere.
+    // Ignore the folder argument of rehearse: it is an edited copy, possibly outside the project.
     boolean isOfCopy = command.commandSpec().name().equals("rehearse");
     try {
       settings.putAll(local.defaults());
@@ -67,7 +65,7 @@ public final class LocalRunSettings {
                   ? List.of(TopicSettings.folder(environment))
                   : folders));
     } catch (IllegalArgumentException e) {
-      // Most commands need no database.
+      // Most commands need no database, so keep the error until a command asks for one.
       settings.put(MISSING_REASON, e.getMessage());
     }
     sources.getPropertySources().addLast(new MapPropertySource("run", settings));
@@ -81,24 +79,21 @@ public final class LocalRunSettings {
     return urls.get(0);
   }
 
-  /** Throws if a command has looked for its run, and found none. */
+  /** Throws if {@link #find} has looked for an active {@code twinbox run} and found none. */
   static void require(Environment environment) {
     if (environment.containsProperty(MISSING_REASON)) {
       throw new UnreachableException(environment.getProperty(MISSING_REASON));
     }
   }
 
-  /** Returns the settings for the run's BigQuery, if the command uses a run that has one. */
+  /** Returns the settings for the local run's BigQuery stand-in, or an empty map without one. */
   public Map<String, Object> bigQuery() {
     return settings.isEmpty()
         ? Map.of()
         : local.bigQueryOfRun(new Databases(environment).primary());
   }
 
-  /**
-   * Adds the selected topic, and the run's database and BigQuery, to the arguments of an
-   * application.
-   */
+  /** Appends the selected topic and the local run's settings to Spring Boot's arguments. */
   public String[] addTo(String[] arguments) {
     Map<String, Object> selected =
         Selector.options(environment) == null

@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
-/** The topics and consumers of a project, by their full names and by those of their folders. */
+/** Looks up a project's topics and consumers by their configured name or their folder's name. */
 public final class NamedFolders {
-  /** A name that the folder's settings do not have is empty. */
+  /** A folder with its configured topic, consumer and source. A name that is not set is empty. */
   record Named(Path dir, String topic, String consumer, String source) {
     static Named of(Environment settings) {
       return new Named(
@@ -26,7 +26,7 @@ public final class NamedFolders {
           settings.resolvePlaceholders("${twinbox.source:}"));
     }
 
-    /** A topic may share its folder with a consumer. */
+    /** Whether this folder defines a topic. The same folder may also define a consumer. */
     boolean isTopic() {
       return !topic.isEmpty()
           && (consumer.isEmpty()
@@ -38,7 +38,7 @@ public final class NamedFolders {
   private final List<Named> folders = new ArrayList<>();
   private boolean hasOverriddenNames;
 
-  /** Reads the project that this folder is in. In a pod, there is none. */
+  /** Reads the project that contains {@code start}. A pod has no project, so nothing is found. */
   public NamedFolders(Path start) {
     Path here = Folders.absolute(Path.of("."));
     for (Path dir :
@@ -47,7 +47,8 @@ public final class NamedFolders {
       try {
         add(shown);
       } catch (RuntimeException e) {
-        // One broken folder must not stop a repair of the others. See requireValid.
+        // Ignore a broken folder, so that commands on other folders still work. requireValid
+        // reports the error if this folder is selected.
         folders.add(new Named(shown, "", "", ""));
       }
     }
@@ -56,7 +57,7 @@ public final class NamedFolders {
   private void add(Path dir) {
     Environment settings = TopicSettings.read(dir, Map.of());
     Named actual = Named.of(settings);
-    // A variable such as TWINBOX_CONSUMER would give every folder the same name.
+    // Use the names in the files: a variable such as TWINBOX_CONSUMER would name all folders alike.
     Named own =
         new Named(
             dir,
@@ -71,14 +72,14 @@ public final class NamedFolders {
     return hasOverriddenNames;
   }
 
-  /** A folder whose settings cannot be read has no names, and would seem not to exist. */
+  /** Throws if the named folder's settings are invalid, so that it is not reported as missing. */
   void requireValid(String folderName) {
     folders.stream()
         .filter(it -> (it.topic + it.consumer).isEmpty() && Folders.name(it.dir).equals(folderName))
         .forEach(it -> SettingsCheck.requireValidFile(TopicSettings.read(it.dir, Map.of())));
   }
 
-  /** Returns the folders that fit best. A full name counts for more than a folder's name. */
+  /** Returns the folders that match the selection. A configured name wins over a folder's name. */
   List<Named> find(Selection wanted) {
     if (wanted.source() != null) {
       return queries(fullName(wanted.topic())).stream()
@@ -96,7 +97,7 @@ public final class NamedFolders {
         wanted.consumer());
   }
 
-  /** Returns the folders that have a query for the topic with this full name. */
+  /** Returns the folders that have a query.sql and whose topic.name is the given topic. */
   List<Named> queries(String topic) {
     return folders.stream()
         .filter(it -> it.topic.equals(topic) && Folders.hasQuery(it.dir))
@@ -111,7 +112,7 @@ public final class NamedFolders {
     return byFolder.isEmpty() ? byName : byFolder;
   }
 
-  /** Returns the topic of the folder with this name, or else the name itself. */
+  /** Resolves a folder's name to its topic.name. Any other name is returned unchanged. */
   String fullName(String topic) {
     List<Named> found = find(new Selection(topic, null));
     return found.size() == 1 ? found.get(0).topic : topic;
@@ -121,7 +122,7 @@ public final class NamedFolders {
     return folders.stream().map(name);
   }
 
-  /** Returns the option that has exactly the effect of setting TWINBOX_TOPIC_DIR to this folder. */
+  /** Returns the --topic or --consumer that is equivalent to TWINBOX_TOPIC_DIR=dir, if any. */
   Optional<Selection> optionFor(Path dir) {
     for (Named it : folders) {
       String source = queries(it.topic).size() > 1 ? it.source : null;
@@ -136,7 +137,7 @@ public final class NamedFolders {
     return Optional.empty();
   }
 
-  /** Returns the option for the only folder below this one that has the operation, if any has. */
+  /** Returns the --topic or --consumer of the one subfolder that defines the operation, if any. */
   public Optional<Selection> ownerOf(String operation, Path top) {
     List<Path> owners =
         folders.stream()

@@ -8,15 +8,15 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * A topic or a consumer that has run in a database.
+ * A topic or a consumer, as its processes have recorded it in the database.
  *
- * @param kind topic or consumer
- * @param topic empty if it is not certain
- * @param source that of the topic's query; empty if it is not certain
- * @param keyParts null if they are not certain
+ * @param kind "topic" or "consumer"
+ * @param topic the topic's name, or empty if uncertain
+ * @param source the twinbox.source of the topic's query, or empty if uncertain
+ * @param keyParts the fields that form the message key, or null if uncertain
  */
 public record RecordedName(String kind, String name, String topic, String source, String keyParts) {
-  /** With two databases, consumers come from the inbox's first, and topics from the outbox's. */
+  /** Lists all names. The inbox database takes precedence for consumers, the outbox for topics. */
   public static List<RecordedName> in(Databases databases) throws SQLException {
     List<RecordedName> names = new ArrayList<>(in(databases.primary()));
     if (databases.hasSeparateInbox()) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints what check and test find besides mistakes. */
+/** Prints the warnings and notes of the commands {@code check} and {@code test}. */
 public final class Remarks {
 
   @Spec(Spec.Target.MIXEE)
@@ -22,17 +22,17 @@ public final class Remarks {
   private int warnings;
   private Environment settings;
 
-  /** Applies the edition of a folder to what is reported from now on. */
+  /** Lets this folder's twinbox.edition decide whether later findings are notes or warnings. */
   public void about(Path folder) {
     settings = TopicSettings.read(folder, Map.of());
   }
 
-  /** Ends the remarks about one folder. */
+  /** Stops using the last folder's settings, because the next findings concern the project. */
   public void aboutProject() {
     settings = null;
   }
 
-  /** Reports a probable mistake, which earlier versions let pass. */
+  /** Prints a probable mistake as a warning, or as a note if the folder's edition tolerates it. */
   public void warn(Object warning) {
     if (warning instanceof Finding finding
         && finding.isNote()
@@ -46,12 +46,12 @@ public final class Remarks {
     spec.commandLine().getOut().println("warning: " + warning);
   }
 
-  /** Reports what could not be checked on this machine. A note fails nothing. */
+  /** Prints a note, for example about a skipped check. Notes never affect the exit code. */
   public void note(Object note) {
     spec.commandLine().getOut().println("note: " + note);
   }
 
-  /** Returns the exit code of a run, and starts counting again for the next one. */
+  /** Returns the exit code, and resets the count of warnings for the next run. */
   public int exitCode(boolean passed) {
     boolean failsStrictly = passed && strict && warnings > 0;
     if (failsStrictly) {

@@ -8,27 +8,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/**
- * The options --topic, --consumer and --source, as they were typed before or after a command's
- * name.
- *
- * @param topic null if it was not given
- * @param consumer null if it was not given
- * @param source null if it was not given
- */
+/** The values of the options --topic, --consumer and --source. An absent option is null. */
 public record Selection(String topic, String consumer, String source) {
   private static final String TOPIC = "--topic";
   private static final String CONSUMER = "--consumer";
   private static final String SOURCE = "--source";
 
-  /** Tells these options from a command's own ones of the same name. */
+  /** Marks the options that this class adds, to tell them from a command's own of the same name. */
   private static final String MARK = "selection";
 
   public Selection(String topic, String consumer) {
     this(topic, consumer, null);
   }
 
-  /** A command's own option of the same name wins. */
+  /** Adds --topic, --consumer and --source, except where the command already has that option. */
   public static void addTo(CommandSpec command, boolean isHidden) {
     for (String name : List.of(TOPIC, CONSUMER, SOURCE)) {
       if (command.findOption(name) == null) {
@@ -48,10 +41,10 @@ public record Selection(String topic, String consumer, String source) {
     }
   }
 
-  /** Returns the options of the command line that this command is a part of. */
+  /** Reads --topic, --consumer and --source from before and after the command's name. */
   public static Selection of(CommandSpec command) {
     ParseResult parsed = command.root().commandLine().getParseResult();
-    // A command that is still unknown may be a folder's operation with its own --source.
+    // Ignore --source while the command is unknown: a user's operation may define its own --source.
     String source = parsed.hasSubcommand() ? value(parsed, SOURCE) : null;
     Selection given = new Selection(value(parsed, TOPIC), value(parsed, CONSUMER), source);
     if (source != null && (given.topic == null || given.consumer != null)) {
@@ -68,7 +61,7 @@ public record Selection(String topic, String consumer, String source) {
             .map(option -> option.<String>getValue().strip())
             .distinct()
             .toList();
-    // A variable that is empty by mistake must not select everything.
+    // Reject an empty name, so that an unset shell variable does not select everything.
     if (values.size() > 1 || values.contains("")) {
       throw new IllegalArgumentException(name + " takes exactly one name.");
     }
@@ -79,7 +72,7 @@ public record Selection(String topic, String consumer, String source) {
     return topic == null && consumer == null;
   }
 
-  /** Returns the options as a shell takes them. */
+  /** Returns the options as command-line text, quoted for a shell. */
   @Override
   public String toString() {
     return String.join(" ", arguments(Shell::quote));

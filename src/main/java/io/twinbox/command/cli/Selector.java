@@ -18,21 +18,21 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /**
- * Finds the settings of the topic or consumer that a {@link Selection} names. They are those of its
- * folder or, if that is not here, the names that its processes have recorded in the database.
+ * Finds the settings of the topic or consumer that --topic or --consumer names. The settings come
+ * from its folder or, without a folder, from what its processes have recorded in the database.
  */
 public final class Selector {
-  /** These read a folder's files, and need no database to find it. */
+  /** The commands that work on a folder's files, and find the folder without a database. */
   private static final Set<String> LOCAL = Set.of("check", "emit", "help", "run", "test");
 
-  /** With the files of another folder, these would book or compare the wrong things. */
+  /** The commands that need the selected folder's files. Other files would give wrong results. */
   private static final Set<String> NEED_FILES =
       Set.of("backfill", "inbox-history", "preview", "produce", "reconcile", "rehearse");
 
-  /** These write a message's key. With the wrong one, an event could take effect twice. */
+  /** The commands that write message keys. With a wrong key, an event could be applied twice. */
   private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
 
-  /** A consumer's settings lack the source of its topic's query. */
+  /** The commands that need a query's twinbox.source, which a consumer's settings do not have. */
   private static final Set<String> NEED_SOURCE =
       Set.of(
           "backfill",
@@ -54,9 +54,6 @@ public final class Selector {
   private final String kind;
   private final String name;
 
-  /**
-   * @param start the settings that the command would have without the options
-   */
   public Selector(Environment start, Selection wanted, String command) {
     this.start = start;
     this.wanted = wanted;
@@ -68,7 +65,7 @@ public final class Selector {
     name = isTopic ? wanted.topic() : wanted.consumer();
   }
 
-  /** Whether a command that is not an operation takes the options. */
+  /** Whether a command that is written in Java, not SQL, accepts --topic and --consumer. */
   public static boolean appliesTo(String command) {
     return command.equals("call-settle")
         || Stream.of(LOCAL, NEED_FILES, NEED_KEY).anyMatch(names -> names.contains(command));
@@ -78,7 +75,10 @@ public final class Selector {
     return NEED_SOURCE.contains(command) || command.matches("produce-(rejects|runs)");
   }
 
-  /** A folder that has its topic's name must not win over the topic's other queries. */
+  /**
+   * Returns the selected folders. If the command works on one query and the topic has several,
+   * --source is required, even if one query's folder is named after the topic.
+   */
   private List<Named> folders() {
     List<Named> queries = project.queries(name);
     if (!isForOneQuery(command) || !wanted.equals(new Selection(name, null)) || queries.isEmpty()) {
@@ -106,7 +106,8 @@ public final class Selector {
                       .map(it -> "%s (%s)".formatted(nameOf.apply(it), it.dir()))
                       .collect(Collectors.joining(", "))));
     } else if (found.size() == 1) {
-      // These commands read each folder's settings themselves, with the variables.
+      // Reject TOPIC_NAME and TWINBOX_CONSUMER here. This command reads each folder's settings
+      // itself, so the variables would override the names in every folder.
       if (needsFolder() && project.hasOverriddenNames()) {
         throw new IllegalArgumentException(
             "TOPIC_NAME or TWINBOX_CONSUMER is set, and would apply to every folder that %s reads. Unset it, or leave out %s."
@@ -120,7 +121,7 @@ public final class Selector {
         nameOf.apply(own).equals(name)
             && hasWantedTopic(own.topic())
             && hasWantedSource(own.source());
-    // In a consumer's pod, --topic must not leave that consumer selected.
+    // Reuse the current settings, unless --topic would leave a pod's own consumer selected.
     if (isOwn && (wanted.consumer() != null || own.isTopic())) {
       return settings(own, Map.of());
     }
@@ -157,7 +158,10 @@ public final class Selector {
     return wanted.source() == null || wanted.source().equals(source);
   }
 
-  /** Advice prints full names, also of consumers that were renamed or belong to other projects. */
+  /**
+   * Rejects a folder name that is also the name of another topic or consumer in the database.
+   * Suggested commands contain such names, for example of renamed consumers or other projects.
+   */
   private void requireNoNamesake(Named folder) throws SQLException {
     String full = nameOf.apply(folder);
     if (!full.equals(name)
@@ -215,7 +219,7 @@ public final class Selector {
   }
 
   private Environment settings(Named folder, Map<String, Object> others) {
-    // Without a consumer, these would take the messages of every topic.
+    // Require a consumer for inbox-* and call-* commands, or they would act on every topic.
     if (folder.consumer().isEmpty() && command.matches("(inbox|call)-.*")) {
       throw new IllegalArgumentException(
           "%s works on one consumer, so add --consumer. To see what is stuck for all consumers, run: %s failures %s"
@@ -234,17 +238,17 @@ public final class Selector {
     return TopicSettings.readAgain(start, names, LocalRunSettings.SOURCES);
   }
 
-  /** Returns the options that have led to these settings, or null. */
+  /** Returns the --topic and --consumer options that selected these settings, or null. */
   public static String options(Environment settings) {
     return settings.getProperty(OPTIONS);
   }
 
-  /** Returns the folder that the command would have used without the options. */
+  /** Returns the folder that the command would have used without --topic or --consumer. */
   public static Path start(Environment settings) {
     return Path.of(settings.getProperty(START, TopicSettings.folder(settings).toString()));
   }
 
-  /** Whether the names are from the database, so that the folder's files are somebody else's. */
+  /** Whether the selection was found only in the database, so the local files are unrelated. */
   public static boolean isRecorded(Environment settings) {
     return settings.containsProperty(IS_RECORDED);
   }

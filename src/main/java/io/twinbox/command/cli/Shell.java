@@ -9,37 +9,34 @@ import java.util.function.UnaryOperator;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Writes commands that work in the shell in which this one was run. */
+/** Builds suggested commands that the user can paste into the shell that started Twinbox. */
 public final class Shell {
 
-  /** How bin/twinbox was called, or null after java -jar. */
+  /** The path or name by which bin/twinbox was invoked, or null if java -jar was used. */
   public static final String LAUNCHER = System.getProperty("launcher.command");
 
   private static final Path HERE = Path.of(".");
 
-  /** The image sets TWINBOX_TOPIC_DIR to this, so a command in a pod need not. */
+  /** The container image's default TWINBOX_TOPIC_DIR, which suggested commands can leave out. */
   private static final Path IN_IMAGE = Path.of("/etc/twinbox/topic");
 
   private Shell() {}
 
   /**
-   * Returns how this program was started. With env, it also works after kubectl exec.
-   *
-   * @param variables as NAME=VALUE
+   * Returns the command that starts Twinbox, with the given NAME=VALUE variables. They are set with
+   * {@code env}, so that the command also works after {@code kubectl exec}.
    */
   public static String program(String... variables) {
     return (variables.length == 0 ? "" : "env " + String.join(" ", variables) + " ")
         + start(path -> path);
   }
 
-  /** Returns how a command begins that gets the same topic and consumer as this one. */
+  /** Returns a command prefix that selects the same topic and consumer as the current command. */
   public static String program(Environment settings, String... variables) {
     return inSameFolder(settings, variables) + options(settings);
   }
 
-  /**
-   * Returns how a command for a folder begins, if it is run with the same variables as this one.
-   */
+  /** Returns a command prefix that selects the folder, given the current environment variables. */
   public static String program(Environment settings, Path folder, NamedFolders project) {
     Optional<Selection> option = project.optionFor(folder);
     return Folders.isSame(folder, TopicSettings.folder(settings))
@@ -48,14 +45,14 @@ public final class Shell {
         : option.map(it -> program() + " " + it).orElse(inFolder(folder));
   }
 
-  /** Returns the program with this command's TWINBOX_TOPIC_DIR. */
+  /** Returns a command prefix with the current command's TWINBOX_TOPIC_DIR. */
   public static String inSameFolder(Environment settings, String... variables) {
     Path start = Selector.start(settings);
     boolean isDefault = Folders.isSame(start, HERE) || (LAUNCHER != null && start.equals(IN_IMAGE));
     return isDefault ? program(variables) : inFolder(start, variables);
   }
 
-  /** Returns the program with this command's --topic and --consumer. */
+  /** Returns a command prefix with the current command's --topic and --consumer. */
   public static String sameSelection(Environment settings) {
     return program() + options(settings);
   }
@@ -68,7 +65,7 @@ public final class Shell {
     return program(StringUtils.addStringToArray(variables, "TWINBOX_TOPIC_DIR=" + quote(folder)));
   }
 
-  /** Returns how to start this program from any folder. */
+  /** Returns a command that starts Twinbox from any working directory. */
   public static String anywhere() {
     return start(Folders::absolute);
   }

@@ -11,15 +11,15 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * Whom an operation is meant for. Every database has all tables, so in the wrong one an operation
- * would succeed, and do nothing.
+ * The database, and the topic or consumer, that an operation is meant for. Every database has all
+ * tables, so in the wrong database an operation would succeed and do nothing.
  *
- * @param side null if it concerns both
- * @param name the consumer of the inbox or the topic of the outbox, or empty
+ * @param side the outbox's or the inbox's database, or null if the operation uses both
+ * @param name the consumer (for the inbox) or the topic (for the outbox), or empty
  */
 public record Target(String operation, Side side, String name) {
 
-  /** In lower case, as {@code --database} takes them. */
+  /** The two databases. The constants are in lower case because they are values of --database. */
   public enum Side {
     outbox,
     inbox;
@@ -51,9 +51,7 @@ public record Target(String operation, Side side, String name) {
   private static final Set<String> NAMES_OF_CONSUME =
       Set.of("topic.name", "twinbox.consumer", "twinbox.consume.key");
 
-  /**
-   * @param chosen the value of {@code --database}, or null
-   */
+  /** Returns an operation's target. {@code chosen} is the value of --database, or null. */
   public static Target of(
       String operation, Map<String, String> arguments, Side chosen, Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
@@ -77,11 +75,11 @@ public record Target(String operation, Side side, String name) {
     } else if (operation.matches("(outbox|produce)-.*|accept-changed|changed-rows")) {
       return topic;
     }
-    // A project's operation runs where the maintain of its folder runs it.
+    // A user-defined operation runs in the same database as its folder's maintain process.
     return new Target(operation, consumer.isEmpty() ? Side.outbox : Side.inbox, "");
   }
 
-  /** Whether the name is certainly unknown in this database. */
+  /** Whether it is certain that this topic or consumer has never run in the database. */
   public boolean hasNeverRunIn(DataSource database) {
     try {
       return !name.isEmpty()
@@ -91,7 +89,7 @@ public record Target(String operation, Side side, String name) {
               .query(Boolean.class)
               .single();
     } catch (BadSqlGrammarException e) {
-      // A user who may only look can still do so.
+      // A read-only user cannot run this check, so skip it.
       return false;
     }
   }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One total of one group, on both sides.
+ * The expected and the actual value of one sum, for one group of rows.
  *
- * @param side what the side that says how it should be is called
- * @param bigQuery the amount of that side, or null if it does not have the group
- * @param postgres null if that side does not have the group
+ * @param side the label of the expected value in the output: "BigQuery" or "Expected"
+ * @param bigQuery the expected amount, or null if the source lacks the group
+ * @param postgres the amount in the ledger, or null if the ledger lacks the group
  */
 public record Amount(
     String side,
@@ -21,7 +21,7 @@ public record Amount(
     BigDecimal bigQuery,
     BigDecimal postgres) {
 
-  /** Gives both sides the same number of decimals: as few as are exact, but never just one. */
+  /** Gives both amounts the smallest common scale that is exact, but writes 1.5 as 1.50. */
   public Amount {
     int decimals = Math.max(decimals(bigQuery), decimals(postgres));
     decimals = decimals == 1 ? 2 : decimals;
@@ -33,13 +33,13 @@ public record Amount(
     return amount == null ? 0 : Math.max(0, amount.stripTrailingZeros().scale());
   }
 
-  /** Positive if the consumer has booked too much. */
+  /** Returns the ledger's amount minus the expected amount. */
   public BigDecimal difference() {
     return Objects.requireNonNullElse(postgres, BigDecimal.ZERO)
         .subtract(Objects.requireNonNullElse(bigQuery, BigDecimal.ZERO));
   }
 
-  /** Amounts are strings, because many readers of JSON would round a number. */
+  /** Returns the JSON form. Amounts are strings, because many JSON parsers would round a number. */
   @JsonValue
   Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();

@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What {@code reconcile} has found for a pair of totals.
+ * The result of comparing the source's totals with the ledger's totals for a time range.
  *
- * @param reason why there is no verdict, or what may explain a difference; otherwise null
+ * @param reason why the comparison is inconclusive, or what may explain a difference, or null
  */
 public record Balance(
     String consumer,
@@ -32,7 +32,7 @@ public record Balance(
     }
   }
 
-  /** Everything but the differences, under the names that reconcile_result and --json have. */
+  /** Returns the fields for --json and the table reconcile_result, without the differences. */
   public Map<String, Object> summary() {
     Map<String, Object> summary = new LinkedHashMap<>();
     summary.put("name", name);

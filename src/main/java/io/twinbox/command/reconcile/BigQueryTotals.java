@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
-/** A pair's statement for BigQuery, after its dry run. */
+/** The query that sums amounts in BigQuery. The constructor validates it with a dry run. */
 final class BigQueryTotals {
 
   private final QueryJob job;
@@ -65,9 +65,7 @@ final class BigQueryTotals {
     return job;
   }
 
-  /**
-   * Reads the result of the job. Group values are written as {@link PostgresTotals} writes them.
-   */
+  /** Reads the query's rows, and formats grouping columns as {@link PostgresTotals} does. */
   void forEachRow(Progress progress, Consumer<Object[]> rows) {
     job.forEachRow(
         progress,

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The columns that both statements of a pair return, in lower case.
+ * The lower-case names of the columns that the source's and the ledger's totals queries return.
  *
- * @param groups those that name a group
- * @param totals those that are compared
+ * @param groups the columns that the amounts are grouped by
+ * @param totals the columns with the sums to compare
  */
 record Columns(List<String> groups, List<String> totals) {
 
@@ -22,7 +22,6 @@ record Columns(List<String> groups, List<String> totals) {
     OTHER
   }
 
-  /** A column of one statement, under the name that the statement gives it. */
   record Column(String label, ValueType type) {
 
     String name() {
@@ -34,9 +33,7 @@ record Columns(List<String> groups, List<String> totals) {
     }
   }
 
-  /**
-   * @throws IllegalArgumentException if the statements cannot be compared
-   */
+  /** Returns the columns of the two totals queries, or throws if they cannot be compared. */
   static Columns of(TotalsFiles pair, List<Column> expected, List<Column> postgres) {
     Set<String> others = validNames(pair.postgres(), postgres);
     List<Column> compared = new ArrayList<>(expected);

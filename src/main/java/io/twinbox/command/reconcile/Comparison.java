@@ -23,8 +23,8 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
- * The results of a pair's statements, side by side. They are compared in temporary tables, so the
- * heap does not grow with the number of groups.
+ * Compares the source's totals with the ledger's totals, group by group. The comparison runs in
+ * temporary tables, so the heap does not grow with the number of groups.
  */
 public final class Comparison {
 
@@ -38,25 +38,24 @@ public final class Comparison {
   private long differing;
   private boolean hasAmounts;
 
-  /** How many groups differ, but have rows that are still on their way. */
+  /** The number of groups whose totals differ while some of their events are still in flight. */
   long unsettled;
 
   boolean hasNaN;
 
-  /** Nothing has been compared yet. */
   Comparison(NamedParameterJdbcTemplate jdbc, TotalsFiles pair, Columns columns) {
     this.jdbc = jdbc;
     this.pair = pair;
     this.columns = columns;
   }
 
-  /** Reads the result of BigQuery's job. */
+  /** Copies the totals from BigQuery into the temporary table twinbox_amount. */
   void copy(BigQueryTotals bigQuery, Consumer<String> report) {
     jdbc.getJdbcOperations()
         .execute((ConnectionCallback<Long>) connection -> copy(bigQuery, connection, report));
   }
 
-  /** Compares both sides, once they are in twinbox_amount. */
+  /** Compares the expected and the actual totals, which must already be in twinbox_amount. */
   void run(Settlement settled) {
     int currency = columns.groups().indexOf(CURRENCY);
     jdbc.query(
@@ -89,7 +88,7 @@ public final class Comparison {
     }
   }
 
-  /** Writes a line for each total. The group is an array literal in a quoted field. */
+  /** Writes a CSV line for each sum in the row, with the grouping values as an array literal. */
   private void write(Object[] row, List<Column> columns, OutputStream table) {
     Object watermark = "";
     StringJoiner names = new StringJoiner(",", "\"{", "}\"");
@@ -129,13 +128,13 @@ public final class Comparison {
         row.getBigDecimal("postgres"));
   }
 
-  /** Reads the differences in the order of their groups. */
+  /** Streams up to {@code limit} differences, sorted by their grouping columns. */
   public void forEachDifference(long limit, Consumer<Amount> difference) {
     jdbc.getJdbcOperations()
         .execute(
             (ConnectionCallback<Void>)
                 connection -> {
-                  // Outside a transaction, the driver would read all rows at once.
+                  // Open a transaction, because without one the driver would read all rows at once.
                   connection.setAutoCommit(false);
                   try {
                     jdbc.query(
@@ -160,7 +159,7 @@ public final class Comparison {
     return columns.groups();
   }
 
-  /** The sums over all groups. */
+  /** Returns the grand totals over all groups, separately for each currency. */
   public List<Amount> totals() {
     return totals;
   }
@@ -169,12 +168,11 @@ public final class Comparison {
     return groups;
   }
 
-  /** How many of the groups differ. */
   public long differing() {
     return differing;
   }
 
-  /** False if both sides have no rows, or only zeros, as a sum over no rows may have. */
+  /** Whether either query returned a non-zero amount. A zero may just be a sum over no rows. */
   boolean hasAmounts() {
     return hasAmounts;
   }

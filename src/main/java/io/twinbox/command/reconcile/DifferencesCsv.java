@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Writes all differences for a spreadsheet, with a column for each column that names a group. */
+/** Writes the differences that reconcile found as CSV, including all grouping columns. */
 public final class DifferencesCsv {
 
   private DifferencesCsv() {}
 
-  /** Lists no amounts for a result that has an obstacle to booking them. */
+  /**
+   * Writes the differences as CSV. If {@code obstacle} returns a reason why a result's amounts are
+   * unsafe to book, the file has that reason instead of the amounts.
+   */
   public static void write(List<Balance> balances, Function<Balance, String> obstacle, Writer out)
       throws IOException {
     List<String> groups =

@@ -25,10 +25,10 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** A pair's statement for the consumer's own tables. */
+/** A user's query that sums amounts in the consumer's own PostgreSQL tables. */
 final class PostgresTotals {
 
-  /** JDBC reads {@code ??} as jsonb's operator {@code ?}. */
+  /** Matches :since, :until, and jsonb's operator {@code ?}, which JDBC needs as {@code ??}. */
   private static final Pattern MARK = Pattern.compile("(?<!:):(since|until)\\b|\\?\\??");
 
   private final Path file;
@@ -80,7 +80,7 @@ final class PostgresTotals {
     return !values.isEmpty();
   }
 
-  /** Adds the result to a column of twinbox_amount. */
+  /** Runs the query, and inserts its sums into the column {@code side} of twinbox_amount. */
   void load(Columns order, String side) {
     String names = order.groups().stream().map(this::groupValue).collect(joining(", "));
     String totals =
@@ -97,7 +97,7 @@ final class PostgresTotals {
     explained(() -> jdbc.update(insert, values.toArray()));
   }
 
-  /** As text, so that a number equals its digits, and midnight UTC equals its date. */
+  /** Returns SQL that casts a grouping column to text: 1.0 becomes 1, and midnight UTC a date. */
   private String groupValue(String name) {
     String text =
         switch (column(name).type()) {
@@ -123,7 +123,7 @@ final class PostgresTotals {
       if (SqlState.isTransient(e) && !SqlState.isReadOnly(e)) {
         throw e;
       }
-      // The position is in our text, not in the file.
+      // Drop the error's position, which refers to the generated SQL and not to the user's file.
       String error = Causes.describe(e).replaceAll("^ERROR: | Position: \\d+", "");
       throw new IllegalArgumentException(
           "%s: %s%s"

@@ -13,15 +13,15 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * Where a consumer has started, and how far it has got. It is known without the topic's query. The
- * columns that a statement returns become parameters of the later ones.
+ * Finds the time range in which a consumer's events have been processed, without querying BigQuery.
+ * Each SQL statement adds its result columns to {@code facts}, the parameters of later statements.
  */
 public record Settlement(MapSqlParameterSource facts) {
 
   /**
-   * Finds the span's beginning, and that of the topic and the consumer.
+   * Finds when the topic and the consumer started, and where the time range to reconcile starts.
    *
-   * @param from null unless the operator has chosen the beginning
+   * @param from the value of --from, or null
    */
   public static Settlement begin(
       Environment settings, Connection outbox, Connection inbox, Instant from, Instant until) {
@@ -40,7 +40,10 @@ public record Settlement(MapSqlParameterSource facts) {
         .read(inbox, "span");
   }
 
-  /** Looks in the outbox first, so that an event that moves on meanwhile is not missed. */
+  /**
+   * Finds the time before which all events have been processed. The outbox is read before the
+   * inbox, so that an event that moves from one to the other meanwhile is not missed.
+   */
   public void settle(Connection outbox, Connection inbox, boolean isSeparate) {
     facts.addValue("is_separate", isSeparate);
     read(outbox, "backlog").read(outbox, "unapplied");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
-/** Finds the mistakes in a pair that would otherwise show only when reconcile runs it. */
+/** Finds mistakes in the two totals queries before {@code reconcile} runs them. */
 public final class TotalsCheck {
 
   private final TotalsFiles pair;
@@ -20,16 +20,14 @@ public final class TotalsCheck {
     this.pair = pair;
   }
 
-  /** Throws if a setting that the statement for BigQuery uses is missing, or is not a name. */
+  /** Throws if a setting that the BigQuery query uses is missing, or is not a valid identifier. */
   public void requireSettings(Environment settings) {
     if (!pair.isInPostgres()) {
       new QueryText(pair.expected(), settings);
     }
   }
 
-  /**
-   * @throws IllegalArgumentException if the statement does not fit these tables
-   */
+  /** Throws if a PostgreSQL totals query is not valid for the tables on this connection. */
   public void parseInPostgres(Connection tables) {
     postgres = columns(pair.postgres(), tables);
     Columns.of(pair, pair.isInPostgres() ? columns(pair.expected(), tables) : postgres, postgres);
@@ -41,9 +39,8 @@ public final class TotalsCheck {
   }
 
   /**
-   * @param warning gets BigQuery's error
-   * @param note gets it instead if the local BigQuery lacks a table or a function
-   * @throws IllegalArgumentException if the columns do not fit those of the other statement
+   * Dry-runs the BigQuery totals query, and throws if its columns differ from the ledger query's. A
+   * BigQuery error is a warning, or only a note if the local BigQuery lacks a table or function.
    */
   public void dryRun(Environment bigQuery, Consumer<String> warning, Consumer<String> note) {
     try {

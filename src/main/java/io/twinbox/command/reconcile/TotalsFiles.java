@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Two statements in a consumer's folder that must return the same totals. */
+/** Two SQL files that must return the same totals: one for the source and one for the ledger. */
 public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
 
-  /** Returns a folder's pairs, including those that lack a file. */
+  /** Returns a folder's pairs of totals files, including pairs in which one file is missing. */
   public static List<TotalsFiles> in(Path folder) {
     return Folders.totals(folder).stream()
         .map(
@@ -22,7 +22,7 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
         .toList();
   }
 
-  /** The statement that says how it should be. */
+  /** Returns the file whose query computes the expected totals. */
   public Path expected() {
     return folder.resolve(name + (isInPostgres ? ".totals.expected.sql" : ".totals.bigquery.sql"));
   }

@@ -23,7 +23,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Compares what a consumer has booked with what it should have, and records each result. */
+/** Compares the amounts in a consumer's ledger with the expected ones, and records each result. */
 public final class TotalsReconciler {
 
   private static final String QUERY_LIMIT = "twinbox.produce.max-bytes-billed";
@@ -38,9 +38,7 @@ public final class TotalsReconciler {
   private Instant until;
   private long bytesBilled;
 
-  /**
-   * @param inbox the consumer's database. Differences can be read until it is closed
-   */
+  /** Creates temporary tables on {@code inbox}, which keep the differences until it is closed. */
   public TotalsReconciler(
       Environment settings, Connection inbox, Settlement settled, Consumer<String> report) {
     this.settings = settings;
@@ -66,11 +64,11 @@ public final class TotalsReconciler {
                 SqlResources.read("sql/reconcile/billed-today.sql"),
                 SqlOperations.settings(settings),
                 Long.class);
-    // To BigQuery, 0 would mean no limit.
+    // Return at least 1, because BigQuery treats a limit of 0 bytes as no limit.
     return Math.min(settings.getRequiredProperty(QUERY_LIMIT, Long.class), Math.max(1, leftToday));
   }
 
-  /** Runs a query that has that limit. What it costs is recorded with the next result. */
+  /** Runs a query that is capped at {@link #limit}. Its cost is recorded with the next result. */
   public void run(QueryJob job) throws InterruptedException {
     long limit = limit();
     boolean isAll = limit >= settings.getRequiredProperty(QUERY_LIMIT, Long.class);
@@ -85,10 +83,10 @@ public final class TotalsReconciler {
   }
 
   /**
-   * A mistake in the pair, or an error of BigQuery, is a result too.
+   * Compares two totals queries, and records the result. An error in a query is recorded as FAILED.
    *
-   * @param end null for where events have settled
-   * @param followError why the events could not be followed, or null
+   * @param end the end of the time range, or null for the time until which the amounts are final
+   * @param followError the error that prevented tracing the events to the inbox, or null
    */
   public Balance compare(TotalsFiles pair, Instant end, String followError, boolean scheduled)
       throws InterruptedException {
@@ -111,7 +109,7 @@ public final class TotalsReconciler {
     return balance;
   }
 
-  /** Records the nightly run of a folder without totals, as a pair whose name is empty. */
+  /** Records the nightly result of a folder that has no totals queries, under an empty name. */
   public void recordEvents(Result result, String reason, Instant end) {
     String name = TopicSettings.reconciledAs(settings);
     Comparison nothing =
@@ -122,7 +120,7 @@ public final class TotalsReconciler {
     }
   }
 
-  /** Throws the failure again if the database is unreachable, which is not a result. */
+  /** Returns the error's message. Rethrows a database outage, which is not a result to record. */
   public static String describe(RuntimeException e) {
     if (SqlState.isTransient(e)) {
       throw e;
@@ -150,7 +148,7 @@ public final class TotalsReconciler {
           new BigQueryTotals(pair.expected(), settings, since, until, limit());
       Columns columns = Columns.of(pair, expected.columns(), booked.columns());
       amounts = new Comparison(jdbc, pair, columns);
-      // Before BigQuery, whose watermarks then show every row that may have been booked.
+      // Read the ledger first, so that BigQuery's later result covers every row that was booked.
       load(columns, Map.of("postgres", booked));
       run(expected.job());
       amounts.copy(expected, report);
@@ -172,7 +170,7 @@ public final class TotalsReconciler {
 
   private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
     boolean differs = amounts.differing() > 0;
-    // Rows that produce has not read yet would be a difference, so equal sides have none.
+    // If the pipeline is idle, equal totals are final: an unread source row would make them differ.
     boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
     if (amounts.hasNaN) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";

@@ -33,7 +33,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Settles the calls that a restore has put in doubt, from the service's records. */
 @Command(
     name = "call-settle",
     description =
@@ -43,7 +42,10 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
 
-  /** Limits the memory. Further keys stay unknown, and then no call is made. */
+  /**
+   * The maximum number of the export's unknown keys to look up in the outbox, which limits memory.
+   * Further keys stay unknown, in which case --others=make makes no call.
+   */
   private static final int MAX_UNKNOWN_KEYS = 200_000;
 
   private final Environment environment;
@@ -165,7 +167,7 @@ public final class CallSettleCommand implements Callable<Integer> {
     }
   }
 
-  /** A row whose event has not reached the consumer yet does not mean that the file is wrong. */
+  /** Marks export rows whose event has yet to reach the consumer, so they are not seen as wrong. */
   private static void markEventsStillToCome(
       NamedParameterJdbcTemplate inbox, Databases databases, MapSqlParameterSource parameters) {
     List<String> unknown =

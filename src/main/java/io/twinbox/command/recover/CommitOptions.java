@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that turn a dry run into a repair. */
+/** The options --yes and --reason, which make a command commit instead of doing a dry run. */
 final class CommitOptions {
 
   @Spec(Spec.Target.MIXEE)
@@ -35,8 +35,8 @@ final class CommitOptions {
   }
 
   /**
-   * Only a dry run has a default. It is no placeholder, because people run the next command as it
-   * is printed, and its reason ends up in the audit trail.
+   * Returns --reason, which only a dry run may omit. The default is a usable reason and not a
+   * placeholder, because people paste the suggested command, whose reason goes to the audit trail.
    */
   String requireReason() {
     if (isConfirmed && reason == null) {

@@ -16,14 +16,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Splits CSV into cells. Unlike COPY and the CSV libraries, it keeps JSON that has no quotes around
- * it whole. Its errors never quote the file, which holds responses.
+ * Splits CSV into cells. Unlike COPY and CSV libraries, it keeps unquoted JSON in one cell. Error
+ * messages never quote the file, because it holds an external service's responses.
  */
 final class CsvReader {
 
-  /**
-   * A row, with the line on which it begins, and the columns that have spaces around unquoted text.
-   */
+  /** A CSV row with its first line number, and the columns with spaces around unquoted text. */
   record Row(long line, List<String> cells, Set<Integer> padded) {}
 
   private static final int END = -1;
@@ -40,7 +38,7 @@ final class CsvReader {
     bytes.mark(1);
     boolean isUtf16 = bytes.read() >= 0xFE;
     bytes.reset();
-    // The decoder reads ahead, so its own error would not tell the line.
+    // Decode invalid bytes as NUL and report them later: the decoder's error has no line number.
     text =
         new BufferedReader(
             new InputStreamReader(
@@ -53,7 +51,7 @@ final class CsvReader {
     forgetSeparator();
   }
 
-  /** The next comma, semicolon, tab or bar becomes the separator. */
+  /** Resets separator detection: the next comma, semicolon, tab or bar becomes the separator. */
   void forgetSeparator() {
     separators = ",;\t|";
   }
@@ -62,7 +60,7 @@ final class CsvReader {
   Row read() throws IOException {
     while (next != END) {
       rowLine = line;
-      // Each of several joined files may begin with one.
+      // Skip a byte order mark on any row, because the input may be several concatenated files.
       if (next == BYTE_ORDER_MARK) {
         take();
       }

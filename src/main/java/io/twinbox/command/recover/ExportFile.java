@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/**
- * Finds the keys and responses in a service's export, as a script or a spreadsheet has saved it.
- */
+/** Reads idempotency keys and responses from an external service's CSV export of its calls. */
 final class ExportFile {
 
   record Call(long line, String key, String response) {}
@@ -38,12 +36,12 @@ final class ExportFile {
       titles.add(row);
       csv.forgetSeparator();
     }
-    // A call that is skipped would be made again, so only a header shows that these are no calls.
+    // Skip title-like rows only if a header follows, because a skipped call would be made again.
     if (row == null || !export.readHeader(row)) {
       titles.forEach(title -> calls.accept(export.call(title)));
     }
     for (; row != null; row = csv.read()) {
-      // Each page of an export may repeat the header.
+      // Skip the header wherever it appears, because each page of an export may repeat it.
       if (!row.cells().equals(export.header)) {
         calls.accept(export.call(row));
       }
@@ -60,7 +58,8 @@ final class ExportFile {
     keys = keys.isEmpty() ? columns(row, KEY) : keys;
     List<Integer> responses = columns(row, RESPONSE);
     boolean hasTwoColumns = isBlankFrom(2, row.cells());
-    // A call's response may be "invalid key".
+    // A row is not a header just because the second of its two cells ends in "key". That cell may
+    // be a call's response, such as "invalid key".
     if (keys.isEmpty() || (hasTwoColumns && keys.get(0) != 0 && responses.isEmpty())) {
       return false;
     }

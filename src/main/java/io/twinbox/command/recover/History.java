@@ -16,9 +16,11 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 final class History {
 
   /**
+   * Counts of a topic's past events.
+   *
    * @param inBigQuery events whose payload is left only in BigQuery
    * @param changed events from BigQuery whose payload differs from the published one
-   * @param completeFrom a time after the last missing event
+   * @param completeFrom a time after the last event whose payload is lost
    */
   record Counts(
       long inOutbox,
@@ -35,11 +37,13 @@ final class History {
   }
 
   /**
-   * @param undated events from BigQuery that may be from before or after --calls-from
-   * @param example the id of one of them
-   * @param datedFrom a time after the last of them was queued
-   * @param withoutKey unpublished events whose call cannot be waived, because their key is unknown
-   * @param unreadSource a source that may have earlier rows to read, and whose query was not read
+   * The reasons why a new consumer might repeat a call that the system it replaces has made.
+   *
+   * @param undated the number of BigQuery events that may be from before or after --calls-from
+   * @param example the id of one undated event
+   * @param datedFrom a time after the last undated event was emitted
+   * @param withoutKey unpublished events whose call cannot be waived, for lack of a message key
+   * @param unreadSource a source that was not queried and may have unread rows before --calls-from
    */
   record Doubts(
       long undated,
@@ -79,7 +83,7 @@ final class History {
         statement("count"), parameters, new DataClassRowMapper<>(Counts.class));
   }
 
-  /** Adds the events that the consumer will get through its subscription. */
+  /** Adds the unpublished events to the list. The consumer will receive them from Pub/Sub. */
   void listUnpublished() {
     jdbc.update(statement("list-unpublished"), parameters);
   }
@@ -92,9 +96,8 @@ final class History {
   }
 
   /**
-   * Notes that the query of this source is about to be read, to date its events.
-   *
-   * @return the earliest watermark that produce may read
+   * Selects the source whose BigQuery rows will supply the events' times, and returns the earliest
+   * watermark that produce may still read.
    */
   Instant beginDating(String source, String produceFrom) {
     parameters.addValue("query_source", source).addValue("produce_from", produceFrom);
@@ -103,13 +106,13 @@ final class History {
     return ((Timestamp) start.get("unread_from")).toInstant();
   }
 
-  /** Drops the list. Its open transaction would block vacuum while BigQuery is read. */
+  /** Rolls back the event list, whose transaction would block vacuum while BigQuery is read. */
   void dropList() throws SQLException {
     outbox.rollback();
     outbox.setAutoCommit(true);
   }
 
-  /** Adds rows of the topic's query, as arrays by column. */
+  /** Stores a page of the BigQuery query's rows, which is given as one array per column. */
   void addRows(String source, Map<String, Object> columns) {
     jdbc.update(
         statement("add-rows"),

@@ -33,10 +33,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Copies a topic's past events to a new consumer's stored messages, as {@link LostEvents} does with
- * lost ones.
- */
 @Command(
     name = "inbox-history",
     description =
@@ -130,7 +126,7 @@ public final class HistoryCommand implements Callable<Integer> {
       if (!requireNew(toInbox, parameters, counts, calls)) {
         copy.warnOfUnknownConsumer();
       }
-      // Reading BigQuery may take long, so no transaction stays open.
+      // End the transaction now, because reading BigQuery may take a long time.
       inbox.rollback();
       Path queryDir = Folders.withQuery(folder);
       boolean hasQuery = Folders.hasQuery(queryDir);
@@ -152,11 +148,11 @@ public final class HistoryCommand implements Callable<Integer> {
           .printf(
               "The subscription %s must exist already. Otherwise the events that are published until it does are lost.%n",
               environment.getProperty("subscription.name"));
-      // A dry run stores the history too, because calls are counted in the consumer's tables.
+      // A dry run stores the events too and rolls back, because calls are counted from them.
       if (copy.commits() || calls) {
         HistoryInbox target = new HistoryInbox(toInbox, parameters);
         long stored = store(history, counts, target);
-        // consume must not have started meanwhile.
+        // Check again, because the consumer may have started while the events were copied.
         copy.requireStoppedOrPaused(toInbox, parameters);
         PrintWriter out = spec.commandLine().getOut();
         if (calls) {
@@ -176,8 +172,8 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the time until which published events are history. A repeated run must not move it: the
-   * events since the first run are owed their call.
+   * Returns the time until which published events are applied without a call. Repeating the command
+   * must not move this time, because events published since the first run need their call.
    */
   private String endOfWaivers(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
     if (waiveUntil != null) {
@@ -198,10 +194,10 @@ public final class HistoryCommand implements Callable<Integer> {
       throws InterruptedException {
     Environment topic = isOwn ? environment : TopicSettings.read(queryDir, Map.of());
     String source = topic.getRequiredProperty("twinbox.source");
-    // A row is published some time after its watermark.
+    // Start a day before --from, because a row is published some time after its watermark.
     Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
     if (takesOver) {
-      // Rows that are older than --from may have been queued recently, or not yet.
+      // Also read rows older than --from that produce emitted recently, or has yet to emit.
       Instant start =
           history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
       since = start.isBefore(since) ? start : since;
@@ -217,7 +213,7 @@ public final class HistoryCommand implements Callable<Integer> {
             page -> history.addRows(source, page));
   }
 
-  /** Refuses if a call that the old system has made could be made again. */
+  /** Throws if the new consumer could repeat a call that the system it replaces has made. */
   private void requireCertainty(Doubts doubts, boolean hasQuery) {
     if (doubts.undated() > 0) {
       throw new IllegalStateException(
@@ -284,7 +280,10 @@ public final class HistoryCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns whether a process of the consumer has run in this database. */
+  /**
+   * Throws if the consumer is running, or if past events would be applied out of order. Returns
+   * whether a process of the consumer has ever run in this database.
+   */
   private boolean requireNew(
       NamedParameterJdbcTemplate inbox,
       MapSqlParameterSource parameters,

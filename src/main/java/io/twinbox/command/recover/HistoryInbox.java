@@ -8,10 +8,10 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** Stores a history in the consumer's open transaction, and reports the calls that will follow. */
+/** Stores a topic's past events for a consumer, and reports how many will cause a call. */
 final class HistoryInbox {
 
-  /** The columns of count-calls.sql. */
+  /** The numbers of past events with and without a call, as count-calls.sql returns them. */
   record Calls(
       long waived,
       long called,
@@ -31,7 +31,7 @@ final class HistoryInbox {
     jdbc.getJdbcOperations().execute(History.statement("create-keys"));
   }
 
-  /** Returns how many messages it has stored. Of unpublished events, only the waivers are kept. */
+  /** Stores a batch and returns the count. For unpublished events, it only records waived calls. */
   long add(Batch batch, boolean isPublished) {
     jdbc.update(
         History.statement("add-keys"), Map.of("keys", batch.keys(), "is_published", isPublished));

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options and steps of the commands that copy events to a consumer's stored messages. */
+/** The options and steps that the commands inbox-history and inbox-restore share. */
 public final class InboxCopy {
 
   @Spec(Spec.Target.MIXEE)
@@ -47,8 +47,8 @@ public final class InboxCopy {
   }
 
   /**
-   * Returns the consumer's folder. It must be the right one, because it tells whether the consumer
-   * makes calls.
+   * Returns the consumer's folder, after checking that it is the right one. The folder matters
+   * because its files show whether the consumer makes calls.
    */
   Path consumersFolder(Environment environment) {
     Path folder = TopicSettings.folder(environment);
@@ -77,8 +77,8 @@ public final class InboxCopy {
   }
 
   /**
-   * Returns whether consume has ever run in this database. A pause must be confirmed by all
-   * processes, and is held until the transaction ends.
+   * Throws unless the consumer is stopped, or all its processes have confirmed a pause. The pause
+   * is locked until the transaction ends. Returns whether the consumer ever ran in this database.
    */
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
@@ -100,7 +100,6 @@ public final class InboxCopy {
     return running != null;
   }
 
-  /** What the operator does after the commit. */
   String nextStep() {
     return isPaused ? "Now resume consume." : "Now start consume.";
   }
@@ -113,8 +112,8 @@ public final class InboxCopy {
   }
 
   /**
-   * A consumer's own database also has an outbox, so connecting to it by mistake would just find no
-   * events.
+   * Warns if the outbox never had the topic. Every database has outbox tables, so connecting to the
+   * wrong database would silently find no events.
    */
   void warnIfEmpty(Connection outbox, MapSqlParameterSource parameters) {
     if (!Databases.jdbc(outbox)
@@ -128,7 +127,7 @@ public final class InboxCopy {
     }
   }
 
-  /** Tells the audit trail who runs the command. */
+  /** Passes the operating system's user name to the audit trail. */
   static void recordOperator(NamedParameterJdbcTemplate inbox) {
     inbox.queryForMap(
         "SELECT set_config('application_name', :who, true)",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Does for one consumer what {@link RestoreCommand} does for all, with an operator's options. */
+/** Restores one consumer's lost events, with more options than {@link RestoreCommand} has. */
 @Command(
     name = "inbox-restore",
     description =
@@ -96,7 +96,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       if (isHeld) {
         inbox.awaitProcesses(consumer);
       }
-      // In a restored outbox, an event that is later than --stopped may be an old one.
+      // Ignore --stopped if the outbox was restored too: an old event emitted again looks newer.
       Instant until = outbox.hold() == null ? stopped : null;
       if (other != null && (withOutbox || other.hold() != null)) {
         other.begin(backup, null);
@@ -147,7 +147,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Outside the consumer's folder, these are the settings that it has recorded. */
+  /** Returns the consumer's settings. Outside its folder, they are read from the database. */
   private MapSqlParameterSource parameters(RestoredDatabase inbox, String consumer) {
     MapSqlParameterSource parameters =
         copy.parameters(environment).addValue("backup", backup, Types.OTHER);
@@ -173,7 +173,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
             .equals(consumer.name());
   }
 
-  /** A restore may make a new server, while this command still connects to the old one. */
+  /** Throws or warns if this seems to be the old database, as a restore may create a new server. */
   private void requireRestored(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters, LostEvents lost) {
     List<String> activity =

@@ -20,14 +20,14 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * Copies what a restored consumer has lost from the outbox to its stored messages. Through Pub/Sub,
- * these events would arrive after later ones of their ordering keys, and at every other consumer.
+ * Copies the events that a consumer lost in a restore from the outbox to its stored messages.
+ * Publishing them again would break their order, and deliver them to every other consumer too.
  */
 final class LostEvents {
 
   /**
-   * @param total the size of all batches
-   * @param hasOld whether any of them has an event that was published well before the backup
+   * A batch of lost events. {@code total} counts the events of all batches, and {@code hasOld} says
+   * whether any batch has an event that was published well before the backup.
    */
   record Batch(String events, long size, long total, boolean hasOld) {}
 
@@ -35,10 +35,7 @@ final class LostEvents {
   private final MapSqlParameterSource parameters;
   private final Heartbeat report;
 
-  /**
-   * @param inbox in its transaction
-   * @param parameters name the consumer and its settings
-   */
+  /** Expects an open transaction on {@code inbox}, and the consumer's settings as parameters. */
   LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, Heartbeat report) {
     this.inbox = inbox;
     this.parameters = parameters;
@@ -46,9 +43,8 @@ final class LostEvents {
   }
 
   /**
-   * @param from leaves out earlier events; may be null
-   * @param accepts looks at the first batch
-   * @return false if it was not accepted, and nothing is stored
+   * Stores the lost events, from the optional time {@code from} on. If {@code accepts} rejects the
+   * first batch, stores nothing and returns false.
    */
   boolean store(
       RestoredDatabase outbox, Databases databases, Instant from, Predicate<Batch> accepts)
@@ -66,7 +62,7 @@ final class LostEvents {
     return stored;
   }
 
-  /** A message that was waiting in Pub/Sub at the time of the backup can be this old. */
+  /** Returns the subscription's retention, which limits how old an undelivered message can be. */
   private Duration retention() {
     return Duration.ofDays(
         inbox.jdbc().queryForObject(statement("retention"), parameters, Long.class));

@@ -12,12 +12,12 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * A consumer as its database knows it. A pod has only its own folder.
+ * A consumer's settings as recorded in the database, because a pod lacks other consumers' folders.
  *
- * @param topic null if it is not certain
- * @param keyParts null if they are not certain
- * @param repeatCall null if it is not known to make calls
- * @param hasBegun whether it had applied anything at the time of the backup
+ * @param topic the consumer's topic, or null if uncertain
+ * @param keyParts the fields that form the message key, or null if uncertain
+ * @param repeatCall twinbox.consume.repeat-call, or null if the consumer is not known to make calls
+ * @param hasBegun whether the consumer had applied any message at the time of the backup
  */
 record RecordedConsumer(
     String name, String topic, String keyParts, String repeatCall, boolean hasBegun) {
@@ -41,10 +41,10 @@ record RecordedConsumer(
   }
 
   /**
-   * Stores its lost events, unless only an operator can tell which those are.
+   * Stores the events that this consumer lost in a restore, unless an operator must identify them.
    *
-   * @param other another database that may have its topic's outbox, or null
-   * @return why they are not stored, or null
+   * @param other another database that may have the topic's outbox, or null
+   * @return the reason why the events were not stored, or null on success
    */
   String store(LostEvents lost, RestoredDatabase own, RestoredDatabase other, Environment settings)
       throws SQLException, IOException {

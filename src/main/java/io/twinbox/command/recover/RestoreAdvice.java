@@ -31,7 +31,8 @@ final class RestoreAdvice {
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
         "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
-            // created_at is when a transaction began, and a cancellation is safe to repeat.
+            // Look back an extra hour, because created_at is the time when a transaction began.
+            // Repeating a cancellation does no harm.
             .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
   }
 
@@ -41,7 +42,7 @@ final class RestoreAdvice {
             .formatted(PROGRAM, options, commit));
   }
 
-  /** Returns the commands in one line. */
+  /** Adds the commands that restore and resume a consumer, and also returns them as one line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
     String program =
         programFor(consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox());
@@ -55,7 +56,8 @@ final class RestoreAdvice {
   }
 
   /**
-   * @param hasRestored whether consumers that have no call in doubt yet may still get some
+   * Advises call-settle for consumers with calls in doubt. With {@code hasRestored}, it includes
+   * consumers that may still get such calls.
    */
   void settleCalls(RestoredDatabase database, boolean hasRestored) {
     for (Map<String, Object> row :
@@ -99,8 +101,8 @@ final class RestoreAdvice {
   }
 
   /**
-   * @param consumer null if the command has to run in its folder
-   * @param isWithOutbox whether it is a consumer in the outbox's database, although two are set
+   * Returns a command prefix that selects the consumer, unless that is null. {@code isWithOutbox}
+   * clears the separate inbox URL, for a consumer whose inbox is in the outbox's database.
    */
   private static String programFor(Object consumer, boolean isWithOutbox) {
     return Shell.program(variables(isWithOutbox))

@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Brings back what the consumers of a restored database have lost, and ends its hold. */
 @Command(
     name = "restore",
     description =
@@ -68,7 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
     RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
-      // The outbox commits first, so that its events are in doubt before a consumer goes on.
+      // Commit the outbox first, so that its events are marked in doubt before a consumer resumes.
       List<RestoredDatabase> both = outbox == null ? List.of(inbox) : List.of(outbox, inbox);
       RestoredDatabase named = backup == null ? null : side == Side.outbox ? both.get(0) : inbox;
       List<RestoredDatabase> held =
@@ -115,7 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
     database.begin();
   }
 
-  /** Says what has happened, refuses what would be unsafe, and begins the transaction. */
+  /** Prints why the database is on hold, and begins the restore transaction if that is safe. */
   private void begin(RestoredDatabase database, String name, Instant given)
       throws SQLException, InterruptedException {
     Hold hold = database.hold();
@@ -151,15 +150,13 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * @param both the outbox's database comes first
-   */
+  /** Restores every consumer that is on hold. {@code both} lists the outbox's database first. */
   private void restore(
       List<RestoredDatabase> held, List<RestoredDatabase> both, RestoreAdvice advice)
       throws SQLException, IOException {
     for (RestoredDatabase database : held) {
       for (RecordedConsumer consumer : RecordedConsumer.in(database)) {
-        // inbox-restore may have ended its hold.
+        // Skip a consumer whose hold the command inbox-restore has already ended.
         if (database.hold() == null || database.holds(consumer.name())) {
           restore(consumer, database, database == both.get(0) ? null : both.get(0), advice);
         }

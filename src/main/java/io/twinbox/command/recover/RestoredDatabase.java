@@ -17,12 +17,10 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 /** A database that may have been restored, and the transaction that ends its hold. */
 final class RestoredDatabase implements AutoCloseable {
 
-  /**
-   * @param backup null if it is not known
-   */
+  /** When and why the database was put on hold. {@code backup} is null if its time is unknown. */
   record Hold(Instant heldAt, Instant backup, String cause, String why) {}
 
-  /** A process that has not reported for 15 seconds begins no work. */
+  /** How long to wait for processes. After 15 seconds without a heartbeat, they start no work. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(16);
 
   private final Connection connection;
@@ -32,20 +30,23 @@ final class RestoredDatabase implements AutoCloseable {
   private Instant backup;
   private Instant until;
 
-  /** Null unless the doubt has to last until the commit. */
+  /**
+   * The end of the time range whose calls are in doubt. It is null if the operator chose the end,
+   * in which case {@link #commit} does not extend the range.
+   */
   private Instant doubtUntil;
 
-  /** Checks the database as a process would, because none may have seen it yet. */
+  /** Checks whether the database was restored, because no process may have noticed that yet. */
   RestoredDatabase(Connection connection) throws SQLException {
     this.connection = connection;
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     jdbc = Databases.jdbc(connection);
-    // A row may be 10 MB.
+    // Fetch one row at a time, because a row may be 10 MB.
     jdbc.getJdbcTemplate().setFetchSize(1);
     check(null);
   }
 
-  /** Returns null if the outbox is in the consumer's database. */
+  /** Connects to the outbox's database, or returns null if the inbox is in the same database. */
   static RestoredDatabase outboxIfSeparate(Databases databases) throws SQLException {
     if (!databases.hasSeparateInbox()) {
       return null;
@@ -60,10 +61,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Every database has the tables of an outbox, and a handler's events are in its consumer's.
-   *
-   * @param other null if there is none
-   * @return the one that has the topic, or null
+   * Returns the database whose outbox has the topic, or null. Both this database and {@code other}
+   * (if not null) are searched, because a handler emits events in its consumer's database.
    */
   RestoredDatabase findOutbox(String topic, RestoredDatabase other) {
     for (String test :
@@ -84,12 +83,12 @@ final class RestoredDatabase implements AutoCloseable {
             jdbc.query("TABLE twinbox_hold", new DataClassRowMapper<>(Hold.class)));
   }
 
-  /** Holds a database whose restore nobody has noticed. This is committed at once. */
+  /** Puts the database on hold after a restore that Twinbox did not detect. Commits at once. */
   void beginHold() {
     check("operator");
   }
 
-  /** Null unless it is held. */
+  /** Returns the details of the hold, or null if the database is not on hold. */
   Hold hold() {
     return hold;
   }
@@ -99,11 +98,7 @@ final class RestoredDatabase implements AutoCloseable {
         "SELECT twinbox_is_held(:consumer)", Map.of("consumer", consumer), Boolean.class);
   }
 
-  /**
-   * Waits until the processes know of the hold.
-   *
-   * @param consumer null for all of them
-   */
+  /** Waits until the consumer's processes (all processes, if null) have noticed the hold. */
   void awaitProcesses(String consumer) throws InterruptedException {
     Instant end = Instant.now().plus(MAX_WAIT);
     while (true) {
@@ -130,9 +125,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Begins the transaction, and puts in doubt what has happened between two times.
-   *
-   * @param stopped null for now
+   * Begins the transaction, and marks the calls between the backup and {@code stopped} as in doubt.
+   * A null {@code stopped} means now.
    */
   void begin(Instant given, Instant stopped) throws SQLException {
     begin();
@@ -170,7 +164,7 @@ final class RestoredDatabase implements AutoCloseable {
     return backup;
   }
 
-  /** The time of the backup or, if that is earlier, of the oldest event that is stored here. */
+  /** Returns the earlier of the backup's time and the oldest stored message's publish time. */
   Instant firstEvent() {
     return jdbc.queryForObject(
         "SELECT least(min(published_at) - interval '1 minute', :backup) FROM transactional_inbox_dead_letter WHERE discarded_at IS NULL",
@@ -183,9 +177,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Comes last, because the heartbeats of processes wait for it until the transaction ends.
-   *
-   * @param consumer null for all of them
+   * Ends the hold for a consumer, or for all consumers if null. Call this last, because it blocks
+   * the heartbeats of processes until the transaction ends.
    */
   void endHold(String consumer, Object reason) {
     if (hold != null) {
@@ -198,8 +191,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * The doubt has to last until the hold ends, but a transaction does not know when it will commit.
-   * So it commits a time that is too late, and corrects that afterwards.
+   * Commits the restore. The time range of calls in doubt must reach until the commit, whose time
+   * is not known in advance. So the range gets an extra minute, which a second commit removes.
    */
   void commit() throws SQLException {
     for (Duration margin : List.of(Duration.ofMinutes(1), Duration.ZERO)) {
@@ -224,7 +217,6 @@ final class RestoredDatabase implements AutoCloseable {
     return jdbc;
   }
 
-  /** Rolls back what is not committed. */
   @Override
   public void close() throws SQLException {
     connection.close();

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
-/** Reads the rows of a topic's query for a command, without queueing them. */
+/** Reads the rows of a topic's BigQuery query without emitting them as events. */
 public final class SourceRows {
 
   private static final String READ_LESS = "Read less at once, with --from and --step.";
 
-  /** As in a scheduled run. */
+  /** The far-future value of @until that scheduled runs of produce also use. */
   private static final Instant END = Instant.parse("9000-01-01T00:00:00Z");
 
   private final QueryRunner runner;
@@ -25,9 +25,6 @@ public final class SourceRows {
   private final long maxBytesBilled;
   private final Consumer<String> report;
 
-  /**
-   * @param maxBytesBilled for each query
-   */
   public SourceRows(
       Environment environment, Path file, long maxBytesBilled, Consumer<String> report) {
     this.runner = new QueryRunner(environment, READ_LESS);
@@ -36,10 +33,7 @@ public final class SourceRows {
     this.report = report;
   }
 
-  /**
-   * @param step how much one query reads; null for everything
-   * @param pages gets them as {@link Pages} returns them
-   */
+  /** Reads the rows as {@link Pages}. Each query covers one {@code step}, or all rows if null. */
   public void read(Instant from, Duration step, Consumer<Map<String, Object>> pages)
       throws InterruptedException {
     Instant since = from;

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Gives a test's events to the consumer, and compares its requests and errors with the test. */
+/** Delivers a test's events to the consumer, and checks the expected HTTP requests and errors. */
 final class Deliveries {
 
   private static final String REJECTED = "the event is rejected: ";
@@ -32,15 +32,13 @@ final class Deliveries {
   private final List<String> rejections = new ArrayList<>();
   private final List<String> wrongRequests = new ArrayList<>();
 
-  /** The keys of the events that have taken effect. */
+  /** The message keys of the events that have been applied. */
   private final Set<String> inbox = new HashSet<>();
 
-  /** Says which events were skipped, in case the test fails. */
+  /** Notes about events that were skipped as duplicates. They are shown only if the test fails. */
   final Set<String> duplicates = new LinkedHashSet<>();
 
-  /**
-   * @param sources the parts of the test that events come from, by the events' ids
-   */
+  /** Prepares a test. {@code sources} maps each event's id to the YAML node that defines it. */
   Deliveries(
       TestFile file,
       Map<String, Object> test,
@@ -52,7 +50,7 @@ final class Deliveries {
     this.handler = handler;
   }
 
-  /** A rejected event is delivered again, when others may have made it acceptable. */
+  /** Delivers the events, and retries rejected ones, which may succeed after others are applied. */
   void deliver(List<Map<String, Object>> events) {
     List<Map<String, Object>> waiting = new ArrayList<>(events);
     do {
@@ -64,7 +62,7 @@ final class Deliveries {
     }
   }
 
-  /** Returns the rejections that the test does not expect, and the wrong requests. */
+  /** Returns a message for each unexpected rejection and each HTTP request that does not match. */
   List<String> mistakes() {
     List<String> mistakes = new ArrayList<>(rejections);
     if (test.containsKey("error")) {
@@ -81,7 +79,7 @@ final class Deliveries {
     return mistakes;
   }
 
-  /** Whether a rejection has this error. File names and line numbers alone do not count. */
+  /** Whether a rejection contains the expected text, other than in its file:line prefix alone. */
   private static boolean containsError(String rejection, String error) {
     int location = rejection.length() - LOCATION.matcher(rejection).replaceFirst("").length();
     return rejection.indexOf(error, location - error.length() + 1) >= 0;
@@ -98,8 +96,8 @@ final class Deliveries {
       String key = handler.key(event);
       if (inbox.contains(key)) {
         duplicates.add(file.at(source, DUPLICATE.formatted(key)));
-        // A duplicate makes no request. A request at the top of the test belongs to the first
-        // event.
+        // A duplicate event sends no request. Compare only a `request` on the event itself, because
+        // the test's top-level `request` describes the first event.
         if (!source.equals(test) && source.get("request") != null) {
           return !wrongRequests.addAll(compare(request, List.of()));
         }
@@ -146,7 +144,7 @@ final class Deliveries {
         Objects.toString(body, ""));
   }
 
-  /** Compares what the service got with one expected request, or with a list of them. */
+  /** Compares the requests that were sent with one expected request, or with a list of them. */
   private List<String> compare(Object expected, List<Request> requests) {
     List<?> parts = expected instanceof List<?> list ? list : List.of(expected);
     Set<String> headers = new HashSet<>();
@@ -169,7 +167,7 @@ final class Deliveries {
 
   private static Map<String, String> request(Object parts) {
     Map<String, String> request = Rows.parse(Rows.text(parts), "headers");
-    // `headers: {}` names none to compare.
+    // Drop an empty `headers: {}` or `form: {}`, which means that there is nothing to compare.
     request.remove("headers");
     request.remove("form");
     return request;

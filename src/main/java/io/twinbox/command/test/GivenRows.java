@@ -29,18 +29,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.core.env.Environment;
 
-/**
- * Runs a topic's query on rows that a test gives. They are parameters of the query, so that
- * BigQuery reads no table.
- */
+/** Runs a topic's query on a test's rows, passed as parameters so that BigQuery reads no table. */
 public final class GivenRows {
 
-  /** Is set if the query should run in the local BigQuery, and there is none. */
+  /** The property that is set if tests need the local BigQuery, but this machine cannot run it. */
   public static final String NO_LOCAL_BIGQUERY = "local.bigquery.missing";
 
   private static final Pattern NOT_FOUND = Pattern.compile("Not found: Table ([^\\s;]+)");
 
-  /** Unstable functions, what combines rows, and a parameter before the last WHERE. */
+  /** Matches SQL whose result may vary between runs, such as RAND, a JOIN or a selected @since. */
   private static final Pattern NOT_PLAIN =
       Pattern.compile(
           "(?is)\\b(GENERATE_UUID|RAND|CURRENT_\\w+|GROUP|OVER|JOIN|MIN|MAX|LIMIT)\\b|@.*\\b(FROM|WHERE)\\b");
@@ -50,11 +47,11 @@ public final class GivenRows {
       KNOWN = new ConcurrentHashMap<>();
 
   /**
-   * One execution of the query.
+   * The inputs for one execution of the query.
    *
    * @param tables the rows of each table in JSON
-   * @param now the current time for the query; null for the real one
-   * @param again whether it repeats another one, whose cached result must not be used
+   * @param now the current time that the query sees, or null for the real time
+   * @param again whether this is a repeat, which must not use the first execution's cached result
    */
   record Reading(
       Map<String, String> tables, Instant since, Instant until, Instant now, boolean again) {
@@ -84,12 +81,11 @@ public final class GivenRows {
     tables = new GivenTables(topicDir, sql);
   }
 
-  /** Whether the query is too plain to give a row another key or payload when it runs again. */
+  /** Whether the query is so simple that a row always gets the same event key and payload. */
   boolean isPlain() {
     return !NOT_PLAIN.matcher(new SqlText(sql, SqlText.Dialect.BIGQUERY).code()).find();
   }
 
-  /** Whether the query asks for the current time. */
   boolean usesClock() {
     return !QueryClock.set(sql).equals(sql);
   }
@@ -109,7 +105,7 @@ public final class GivenRows {
     QueryJobConfiguration.Builder job =
         query
             .rows(reading.since, reading.until)
-            // Fails if the query reads a table that is not given.
+            // A limit of one byte makes the query fail if it reads a real table.
             .setMaximumBytesBilled(1L);
     boolean setsClock = reading.now != null && usesClock();
     if (setsClock) {
@@ -154,7 +150,7 @@ public final class GivenRows {
         message.substring(0, table.end()) + ". " + remedy.formatted(name), failure);
   }
 
-  /** Says where given rows do not stand for one table that the query reads. */
+  /** Returns a warning for each `given` table that matches no table in the query, or several. */
   List<String> mismatches(Map<String, List<?>> given) {
     List<String> mismatches = new ArrayList<>();
     for (String name : Maps.filterValues(given, rows -> !rows.isEmpty()).keySet()) {
@@ -171,9 +167,9 @@ public final class GivenRows {
     return mismatches;
   }
 
-  /** Whether the query finds events in these rows that the first run in production would not. */
+  /** Whether some test rows yield events before {@code from}, which production would not read. */
   boolean findsEventsBefore(Instant from, Map<String, List<?>> given) {
-    // A time that the test leaves out is not too early.
+    // Give rows without a timestamp a time after `from`, so that they do not count as too early.
     Instant arrival = from.plus(Duration.ofDays(2));
     Reading all =
         Reading.ofAll(
@@ -186,10 +182,8 @@ public final class GivenRows {
   }
 
   /**
-   * Runs the query on the tables of the folder's schema files, without rows.
-   *
-   * @param note is told if that is not possible here
-   * @throws IllegalArgumentException if it has a mistake
+   * Runs the query on empty tables built from the schema files, and throws if the query is invalid.
+   * If the query cannot be checked on this machine, {@code note} receives the reason.
    */
   public void check(Consumer<String> note) {
     Map<String, String> empty = new LinkedHashMap<>();
@@ -210,7 +204,8 @@ public final class GivenRows {
     } catch (LocalLimitException e) {
       note.accept(topicDir + File.separator + e.getMessage() + ", so the query is not checked");
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // Beside a schema file that nothing reads, an unknown name is probably misspelled.
+      // An unknown table normally causes only a note. If a schema file is unused too, the table's
+      // name is probably misspelled, so fail.
       if (!NOT_FOUND.matcher(e.getMessage()).find() || unknown.isEmpty() || !unused.isEmpty()) {
         throw new IllegalArgumentException(topicDir + File.separator + e.getMessage(), e);
       }
@@ -223,7 +218,7 @@ public final class GivenRows {
   private List<Map<String, Object>> run(
       QueryRunner runner, QueryJobConfiguration.Builder rows, EditedSql edited) {
     QueryJob job = query.dryRun(runner, rows, edited::relocate);
-    // The limit on bytes does not stop a query that runs in a reservation.
+    // Reject real tables here too, because the byte limit does not apply in a slot reservation.
     List<TableId> real = job.plan().getReferencedTables();
     if (real != null && !real.isEmpty()) {
       throw new IllegalArgumentException(

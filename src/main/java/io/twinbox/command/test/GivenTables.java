@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** The tables of a folder's schema files, and the SQL that stands in for them in a test. */
+/** Builds the subqueries that replace BigQuery tables in a test, from the folder's schema files. */
 final class GivenTables {
 
   /** The types that schema files and SQL name differently. */
@@ -38,10 +38,10 @@ final class GivenTables {
 
   private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
 
-  /** A hidden field of a row, with the value for the times that the test leaves out. */
+  /** The name of a hidden field in a test row, which holds the default for omitted timestamps. */
   private static final String ARRIVAL = "twinbox arrival";
 
-  /** The unknown fields of records in the rows so far. */
+  /** Notes about nested fields that appear in the test's rows, but not in the table's schema. */
   final List<Finding> notes = new ArrayList<>();
 
   private final Path topicDir;
@@ -51,9 +51,6 @@ final class GivenTables {
   /** The conditions that compare columns with @since or @until. */
   private final String timeFilter;
 
-  /**
-   * @param sql the query that reads them
-   */
   GivenTables(Path topicDir, String sql) {
     this.topicDir = topicDir;
     read = new QueryTables(sql).all();
@@ -73,7 +70,7 @@ final class GivenTables {
         .toList();
   }
 
-  /** Returns the rows of each table in a part of a test, and rejects unknown columns. */
+  /** Returns the rows of each table in a test's `given` or `replace`. Rejects unknown columns. */
   Map<String, List<?>> rows(TestFile file, Object given) {
     Map<String, List<?>> tables = new LinkedHashMap<>();
     for (Map.Entry<String, Object> table : file.map(given).entrySet()) {
@@ -127,14 +124,14 @@ final class GivenTables {
     return columns;
   }
 
-  /** Returns a row whose missing times are this one. */
+  /** Returns a copy of the row in which omitted timestamps default to the given time. */
   static Map<Object, Object> withDefaultTime(Object row, Instant time) {
     Map<Object, Object> dated = new LinkedHashMap<>(row == null ? Map.of() : (Map<?, ?>) row);
     dated.put(ARRIVAL, time.toString());
     return dated;
   }
 
-  /** Returns the query for a table's rows, which it adds to the job; null if none are given. */
+  /** Returns a subquery for a table's test rows, or null without any. Binds the rows to the job. */
   String subquery(
       TableName table,
       boolean withPseudoColumns,
@@ -175,16 +172,14 @@ final class GivenTables {
     return columns.toString();
   }
 
-  /** Whether the query filters by this column: without a value, a row would never be found. */
+  /** Whether @since or @until filters on the column, so that a row needs a value to be found. */
   private boolean isFiltered(String column) {
     return timeFilter.matches("(?is).*\\b%s\\b.*".formatted(Pattern.quote(column)));
   }
 
   /**
-   * Returns the expression of a column, with its name.
-   *
-   * @param record where the record's JSON is
-   * @param required whether it gets a value if the test leaves it out
+   * Returns SQL that reads a column from the JSON expression {@code record}. A {@code required}
+   * column gets a default value if the test omits it.
    */
   private String column(
       String name, JsonNode column, String record, String path, boolean required) {
@@ -198,7 +193,7 @@ final class GivenTables {
     if (type.equals("RANGE")) {
       type = "RANGE<%s>".formatted(column.path("rangeElementType").path("type").asText("DATE"));
     } else if (type.equals("GEOGRAPHY") && !usesGeography) {
-      // The local BigQuery cannot build one, and in JSON it is the same text.
+      // Use STRING: the local BigQuery cannot build a GEOGRAPHY, and both give the same JSON.
       type = "STRING";
     }
     String mode = column.path("mode").asText();
@@ -238,7 +233,7 @@ final class GivenTables {
           default -> "0";
         };
     String filled = "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);
-    // Only as JSON does a null that the test has written differ from a missing value.
+    // Keep a test's explicit null. Only PARSE_JSON can tell it from an omitted value.
     return mode.equals("REQUIRED")
         ? filled
         : "IF(JSON_QUERY(PARSE_JSON(%s, wide_number_mode => 'round'), '%s') IS NULL, %s, %s)"

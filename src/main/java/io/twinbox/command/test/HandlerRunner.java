@@ -24,9 +24,7 @@ import org.apache.camel.builder.RouteBuilder;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/**
- * Runs a consumer's handler without the rest of Twinbox, on a database where nothing is committed.
- */
+/** Runs a consumer's handler in isolation, in a transaction that is never committed. */
 final class HandlerRunner implements AutoCloseable {
 
   final Sandbox database;
@@ -48,7 +46,7 @@ final class HandlerRunner implements AutoCloseable {
     folder.startWithCamel();
   }
 
-  /** The route apply, without the inbox. */
+  /** Adds a route that runs the handler in a transaction, as in production but with no inbox. */
   private void addApply() {
     camel.getRegistry().bind("transactionManager", new SavepointTransactions(database));
     try {
@@ -78,11 +76,7 @@ final class HandlerRunner implements AutoCloseable {
     return keys.withKey(message.build(), (String) event.get("key"));
   }
 
-  /**
-   * Returns an event's key in the inbox. A stored message keeps that of its row.
-   *
-   * @throws IllegalStateException if it has none
-   */
+  /** Returns the event's stored message key, or computes the key. Throws if there is none. */
   String key(Map<String, Object> event) {
     String key = event.get("key") instanceof String stored ? stored : keys.of(message(event));
     if (key == null) {
@@ -91,7 +85,6 @@ final class HandlerRunner implements AutoCloseable {
     return key;
   }
 
-  /** Whether the consumer has a call.camel.yaml. */
   boolean makesCalls() {
     return call != null;
   }
@@ -119,7 +112,7 @@ final class HandlerRunner implements AutoCloseable {
         });
   }
 
-  /** Gives the handler and the lookups a role during this work. With "none", they keep theirs. */
+  /** Runs the work with the consumer's SQL under this PostgreSQL role ("none" for no change). */
   <T> T as(String name, Supplier<T> work) {
     role = name;
     try {
@@ -136,10 +129,10 @@ final class HandlerRunner implements AutoCloseable {
   }
 
   /**
-   * Runs call.camel.yaml for a test that leaves out the request. If there is one, the test's
-   * response stands for the route's result.
+   * Runs call.camel.yaml for a test that has no {@code request}. If the route sends a request, the
+   * test's response is returned in place of the route's result.
    *
-   * @param response null if the test has none. The service then responds with an empty object
+   * @param response the test's response, or null to let the stub respond with an empty JSON object
    */
   String responseIfRequested(Map<String, Object> event, String response) {
     List<TestedCall.Request> requests = new ArrayList<>();
@@ -154,17 +147,17 @@ final class HandlerRunner implements AutoCloseable {
       if (requests.isEmpty()) {
         throw e;
       }
-      // The route may have failed only because the test does not give all its responses.
+      // Ignore a failure after a request: the test may just not define every response of the route.
       return Objects.toString(response, "{}");
     }
   }
 
   /**
-   * Applies an event as the route apply does.
+   * Runs the handler on an event, in the same way as in production.
    *
    * @param event a row of take-events.sql or last-events.sql
-   * @param response the result of call.camel.yaml; null if there is no call
-   * @throws IllegalStateException says why the event is rejected
+   * @param response the result of call.camel.yaml, or null if there is no call
+   * @throws IllegalStateException if the handler rejects the event
    */
   void apply(Map<String, Object> event, String response) {
     Exchange exchange = camel.getEndpoint("direct:apply").createExchange();

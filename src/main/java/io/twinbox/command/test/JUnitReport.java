@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.web.util.HtmlUtils;
 
-/** Writes the results of tests in the XML that CI servers show. */
 public final class JUnitReport {
 
   private JUnitReport() {}
 
-  /** Each folder is a test suite. */
+  /** Writes the results as JUnit XML, with one test suite for each folder. */
   public static void write(Path file, Map<Path, List<Result>> folders) throws IOException {
     StringBuilder xml =
         new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
@@ -49,7 +48,7 @@ public final class JUnitReport {
         .formatted(escape(folder), escape(result.test()), outcome);
   }
 
-  /** XML has no way to write most control characters. */
+  /** Escapes text, and replaces the control characters that XML cannot represent with "?". */
   private static String escape(Object text) {
     return HtmlUtils.htmlEscape(text.toString(), "UTF-8")
         .replaceAll("[\\p{Cc}\\p{Cs}\\uFFFE\\uFFFF&&[^\\t\\n]]", "?");

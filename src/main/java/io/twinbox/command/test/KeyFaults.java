@@ -40,7 +40,7 @@ final class KeyFaults {
           + " sent. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
           + " Compute a sum from all of its rows, not only those after @since";
 
-  /** Changes each part of a time, from the day to the microsecond. */
+  /** A clock shift of about a day that also changes the hour, minute, second and fraction. */
   private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
 
   private static final int MAX_EXAMPLES = 3;
@@ -49,12 +49,12 @@ final class KeyFaults {
 
   private final TestFile file;
 
-  /** What the runs have read for each key. The outbox reports those with several payloads. */
+  /** The payloads that the query has returned so far for each event key. */
   private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
   private final Set<String> reportedKeys = new HashSet<>();
 
-  /** The lines, by the message that they share. */
+  /** The error messages found so far, grouped by the kind of fault. */
   private final Map<String, List<String>> faults = new LinkedHashMap<>();
 
   KeyFaults(TestFile file) {
@@ -66,7 +66,7 @@ final class KeyFaults {
     return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
 
-  /** Notes the keys that the outbox has got with a second payload since the last call. */
+  /** Records a fault for each event key that was newly emitted with a second, different payload. */
   void findChanged(Sandbox database, Object part, String message) {
     for (String key :
         database.strings("SELECT event_key FROM produce_changed ORDER BY 1", Map.of())) {
@@ -76,7 +76,7 @@ final class KeyFaults {
     }
   }
 
-  /** For a test without `runs`: reads from the newest row on, as some later run would. */
+  /** Reruns the query from the newest watermark, as a later run of produce would. */
   void readNewestAgain(
       Object part, List<Map<String, Object>> rows, GivenRows query, Reading first) {
     Instant newest =
@@ -94,10 +94,10 @@ final class KeyFaults {
   }
 
   /**
-   * Runs the query again on the same tables, at once and later.
+   * Reruns the query on the same tables, now and at later times, to find unstable keys or payloads.
    *
-   * @param rows what it has just returned
-   * @param next what the next run would read
+   * @param rows the rows that the query has just returned
+   * @param next the inputs that the next run of produce would have
    */
   void readAgain(Object part, List<Map<String, Object>> rows, GivenRows query, Reading next) {
     for (Map<String, Object> row : rows) {
@@ -140,7 +140,6 @@ final class KeyFaults {
     }
   }
 
-  /** Returns the first payload of each key. */
   private static Map<Key, ByteBuffer> byKey(List<Map<String, Object>> rows) {
     Map<Key, ByteBuffer> payloads = new LinkedHashMap<>();
     for (Map<String, Object> row : rows) {

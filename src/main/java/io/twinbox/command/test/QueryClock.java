@@ -5,12 +5,12 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Has a query take the current time from a parameter. */
+/** Rewrites a query to take the current time from a parameter, so that tests can set the time. */
 final class QueryClock {
 
   static final String PARAMETER = "_at";
 
-  /** Group 1 matches if the name is an alias, a field or a parameter. */
+  /** Matches CURRENT_DATE and the like. Group 1 is set for an alias, a field or a parameter. */
   private static final Pattern CALL =
       Pattern.compile(
           "(?i)(?:(\\bAS\\s+|[@`]|\\.\\s*)|\\b(?:SAFE\\s*\\.\\s*)?)"
@@ -18,7 +18,7 @@ final class QueryClock {
 
   private QueryClock() {}
 
-  /** The rest keeps its lines and columns. */
+  /** Replaces CURRENT_* calls with the parameter. All other SQL keeps its line and column. */
   static String set(String sql) {
     SqlText text = new SqlText(sql, SqlText.Dialect.BIGQUERY);
     StringBuilder result = new StringBuilder();

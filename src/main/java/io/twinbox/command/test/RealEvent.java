@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** Writes an event that really happened as a test. */
+/** Generates a YAML test from a real event in the database. */
 public final class RealEvent {
 
   private static final DumpSettings YAML =
@@ -29,9 +29,7 @@ public final class RealEvent {
 
   private RealEvent() {}
 
-  /**
-   * @param id of an event in the outbox, or of a message that could not be applied
-   */
+  /** Returns a YAML test for the outbox event, or the failed message, that has this id. */
   public static String asTest(String id, DataSource database, Environment settings) {
     List<String> keyParts = KeyProperties.of(settings).parts();
     List<Map<String, Object>> found =
@@ -58,7 +56,7 @@ public final class RealEvent {
         + new Dump(YAML).dumpToString(List.of(test)).indent(-2);
   }
 
-  /** JSON becomes YAML, other text stays a string, and other bytes stay bytes. */
+  /** Parses JSON, so that it is written as YAML. Other text and binary data keep their form. */
   private static Object readable(Object value) {
     if (value instanceof byte[] bytes) {
       if (!Utf8.isWellFormed(bytes)) {

@@ -16,8 +16,8 @@ import javax.sql.DataSource;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Compares an edited handler with today's, by what they do with events that really happened. Each
- * event's effect is undone at once, and nothing waits for a lock.
+ * Runs an edited handler and the deployed handler on real events, and compares what they write.
+ * Each event's changes are rolled back at once, and locks are awaited for at most 100 ms.
  */
 public final class Rehearsal {
 
@@ -29,7 +29,6 @@ public final class Rehearsal {
   private static final int MAX_DEAD_LETTERS = 1_000;
   private static final int MAX_EXAMPLES = 3;
 
-  /** What a rehearsal has found out about the edited handler. */
   public enum Verdict {
     SAME,
     DIFFERENT,
@@ -43,18 +42,16 @@ public final class Rehearsal {
   private final Map<String, List<String>> skipped = new TreeMap<>();
 
   /**
-   * What a handler does with an event.
+   * The outcome of running a handler on one event.
    *
-   * @param key its key in the inbox, or null
-   * @param rejection why it rejects the event, or null
-   * @param tables the rows that it has written, by table
+   * @param key the event's message key, or null
+   * @param rejection why the handler rejected the event, or null
+   * @param tables the rows that the handler wrote, by table
    */
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
 
-  /**
-   * @param isFixed whether only today's handler rejects the event
-   */
+  /** How the handlers differ on an event. {@code isFixed} means that only the old one fails. */
   private record Differences(List<String> lines, boolean isFixed) {
     static final Differences NONE = new Differences(List.of(), false);
   }
@@ -64,7 +61,7 @@ public final class Rehearsal {
     this.edited = edited;
   }
 
-  /** Prints the differences. */
+  /** Runs the deployed and the edited handler on recent events, and prints the differences. */
   public static Verdict run(
       Path todaysFolder, Path editedFolder, DataSource server, int last, Consumer<String> out)
       throws Exception {
@@ -88,7 +85,8 @@ public final class Rehearsal {
       int fixed = 0;
       for (Map<String, Object> event : events) {
         Differences differences = rehearsal.compare(event);
-        // Every row of an event that used to be rejected is new, so a few examples are enough.
+        // Print only a few of the events that only the old handler rejects, because every row that
+        // they write shows up as a difference.
         if (!differences.isFixed || ++fixed <= MAX_EXAMPLES) {
           differences.lines.forEach(line -> out.accept(event.get("id") + ": " + line));
         }
@@ -116,7 +114,7 @@ public final class Rehearsal {
         : "%d of %d events have another effect".formatted(different, compared);
   }
 
-  /** Tries each dead letter by itself, and prints how many pass and why the others do not. */
+  /** Runs the edited handler on each dead letter, and prints how many pass and why others fail. */
   private void tryDeadLetters(List<Map<String, Object>> letters, Consumer<String> out) {
     if (letters.isEmpty()) {
       return;
@@ -182,7 +180,8 @@ public final class Rehearsal {
           "has the key %s instead of %s, so it could take effect again"
               .formatted(after.key, before.key));
     }
-    // A changed key must not be left out as one more example.
+    // A changed message key must always be printed. So do not mark the event as fixed, because only
+    // a few fixed events are printed.
     boolean isFixed = before.rejection != null && differences.isEmpty();
     if (before.rejection != null) {
       differences.add("is no longer rejected: " + before.rejection);
@@ -193,7 +192,8 @@ public final class Rehearsal {
     for (String table : Sets.union(before.tables.keySet(), after.tables.keySet())) {
       List<Map<String, String>> rows = before.tables.getOrDefault(table, List.of());
       List<Map<String, String>> found = after.tables.getOrDefault(table, List.of());
-      // Only the columns of the expected rows are compared, so add those that are new.
+      // Rows.compare checks only the columns of the old handler's rows, so add the edited handler's
+      // new columns to those rows.
       found.forEach(row -> rows.forEach(r -> row.keySet().forEach(c -> r.putIfAbsent(c, null))));
       differences.addAll(
           Rows.compare(

@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Rows as values by column, written so that different values never look the same. The fields of a
- * JSON column are columns of their own, such as {@code payload.total}.
+ * Compares table rows as maps from column to text, in which different values never look the same.
+ * Each field of a JSON column becomes a column of its own, such as {@code payload.total}.
  */
 final class Rows {
 
@@ -36,7 +36,7 @@ final class Rows {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  /** Strings that would look like another value without quotes. */
+  /** Matches strings that need quotes in the output, such as "null", "true" or "12". */
   private static final Pattern AMBIGUOUS =
       Pattern.compile("(?s)|null|true|false|absent|\\{}|-?[\\d.]+|[\"\\s].*|.*\\s");
 
@@ -46,7 +46,7 @@ final class Rows {
     return value instanceof String text ? text : JSON.valueToTree(value).toString();
   }
 
-  /** Reads JSON. Anything else stays a string. */
+  /** Parses JSON, or returns the text as a string node if it is not valid JSON. */
   static JsonNode read(String text) {
     try {
       return JSON.readValue(text, JsonNode.class);
@@ -66,9 +66,7 @@ final class Rows {
     return flatten(row, untyped);
   }
 
-  /**
-   * @param untyped columns that can hold only strings, such as headers, so that 1 means "1"
-   */
+  /** Flattens nested JSON to a map. In {@code untyped} columns, such as headers, 1 equals "1". */
   static Map<String, String> flatten(JsonNode columns, String... untyped) {
     Map<String, String> row = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> column : columns.properties()) {
@@ -98,7 +96,7 @@ final class Rows {
   /**
    * Compares rows in any order. Only the columns that an expected row has are compared.
    *
-   * @param line turns a difference into text, with the index of the expected row, or -1
+   * @param line formats a difference, given the expected row's index, or -1 for an unexpected row
    */
   static List<String> compare(
       List<Map<String, String>> expected,
@@ -132,10 +130,9 @@ final class Rows {
   }
 
   /**
-   * Pairs an expected row with a found one. If that is already paired, tries to find another match
-   * for its owner.
+   * Pairs an expected row with an actual row, and reassigns earlier pairs if necessary.
    *
-   * @param owners the expected row of each found one
+   * @param owners for each actual row, the index of the expected row that it is paired with
    */
   private static boolean match(
       int row,
@@ -154,7 +151,6 @@ final class Rows {
     return false;
   }
 
-  /** Returns null if there are no rows. */
   private static Map<String, String> closest(
       Map<String, String> wanted, List<Map<String, String>> rows) {
     return rows.stream().max(Comparator.comparing(row -> same(wanted, row).size())).orElse(null);
@@ -164,7 +160,7 @@ final class Rows {
     return Maps.filterEntries(wanted, found.entrySet()::contains);
   }
 
-  /** Returns the columns that differ. A wanted null means that the column is absent. */
+  /** Returns the columns that differ. A null in {@code wanted} requires the column to be absent. */
   private static Stream<String> differing(Map<String, String> wanted, Map<String, String> found) {
     return wanted.keySet().stream()
         .filter(name -> !Objects.equals(wanted.get(name), found.get(name)));

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /**
- * The `runs` of a test. They use the statements of produce, so the watermark, the lookback and the
- * outbox behave as in production.
+ * Simulates the runs of produce that a test lists under {@code runs}. It uses produce's own SQL, so
+ * the watermark, the lookback and the outbox behave as in production.
  */
 final class Runs {
 
@@ -41,7 +41,7 @@ final class Runs {
 
   private static final String READ = "this run read from %s on. Rows returned: %d";
 
-  /** The time of day and the offset are optional. */
+  /** The format of a run's time: a date, with an optional time of day and an optional offset. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
           .appendPattern("uuuu-MM-dd['T'")
@@ -52,10 +52,7 @@ final class Runs {
           .withResolverStyle(ResolverStyle.STRICT)
           .withZone(ZoneOffset.UTC);
 
-  /**
-   * @param part its place in the test
-   * @param tables all the rows of each table at that time, in JSON
-   */
+  /** One simulated run: its YAML node, its time, and each table's rows at that time as JSON. */
   private record Run(Object part, Instant at, Map<String, String> tables) {}
 
   private final TestFile file;
@@ -65,9 +62,7 @@ final class Runs {
   private final Set<String> mismatches = new LinkedHashSet<>();
   private final List<String> log = new ArrayList<>();
 
-  /**
-   * @param folder the one with the query, whose settings produce has
-   */
+  /** Reads a test's `runs`. {@code folder} holds query.sql and the settings for produce. */
   Runs(TestFile file, Map<String, Object> test, Path folder, String topic, Environment settings) {
     this.file = file;
     query = new GivenRows(folder, settings);
@@ -80,7 +75,7 @@ final class Runs {
     set("properties:twinbox.produce.until", "");
     set("properties:twinbox.produce.step", "");
     set("properties:topic.name", topic);
-    // Not the real source, whose runs would wait for the test's lock.
+    // Use a separate source name, so that real runs of produce do not wait for the test's lock.
     set("properties:twinbox.source", "twinbox-test");
     set("variable.bytesBilled", 0L);
     set("variable.run[run_id]", null);
@@ -164,7 +159,8 @@ final class Runs {
       set(name, column(rows, name).toArray(String[]::new));
     }
     database.jdbc.update(QUEUE, parameters);
-    // In production this ends with the page's transaction. The handler's events must be checked.
+    // produce's SQL turns off the outbox's validation until its transaction ends. A test has only
+    // one transaction, so turn validation back on for the events that the handler emits.
     database.execute("SET LOCAL twinbox.checked = ''");
     List<String> rejects = database.strings(REJECTS, Map.of());
     if (!rejects.isEmpty()) {
@@ -185,7 +181,7 @@ final class Runs {
     return query.tables.notes;
   }
 
-  /** Says what each run has read, for a test that fails. */
+  /** Returns each run's starting watermark and row count, which are shown if the test fails. */
   List<String> log() {
     return log;
   }

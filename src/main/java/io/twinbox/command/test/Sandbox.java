@@ -28,12 +28,9 @@ final class Sandbox implements AutoCloseable {
   final NamedParameterJdbcTemplate jdbc;
   private boolean hasEnded;
 
-  /**
-   * @param lockTimeout how long to wait for what others have locked
-   */
   Sandbox(DataSource server, String lockTimeout) throws SQLException {
     Connection target = server.getConnection();
-    // Prepared statements would remember tables that are gone.
+    // Disable server-side prepared statements, which would refer to tables that were rolled back.
     target.unwrap(PGConnection.class).setPrepareThreshold(0);
     target.setAutoCommit(false);
     connection = new SingleConnectionDataSource(target, true);
@@ -46,7 +43,6 @@ final class Sandbox implements AutoCloseable {
     jdbc.getJdbcOperations().execute(sql);
   }
 
-  /** Returns the first column of each row. */
   List<String> strings(String sql, Map<String, ?> parameters) {
     return jdbc.queryForList(sql, parameters, String.class);
   }
@@ -87,7 +83,7 @@ final class Sandbox implements AutoCloseable {
   @Override
   public void close() {
     try {
-      // A pooler may give the session to someone else.
+      // Reset the session, because a connection pooler may pass it on to another client.
       execute("ROLLBACK; RESET default_transaction_read_only");
     } finally {
       connection.destroy();

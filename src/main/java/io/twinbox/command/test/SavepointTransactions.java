@@ -7,10 +7,7 @@ import java.util.Map;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
-/**
- * Production's transaction manager in a {@link Sandbox}. Camel and Spring see a transaction for
- * each message, which is a savepoint in the database.
- */
+/** A transaction manager for tests, which runs each message's transaction as a savepoint. */
 final class SavepointTransactions extends GuardedTransactionManager {
 
   private static final long serialVersionUID = 1;

@@ -40,7 +40,7 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
         .toList();
   }
 
-  /** Creates what tests ask PostgreSQL. Twinbox's tables must exist. */
+  /** Creates the SQL helper functions that tests use. Twinbox's tables must already exist. */
   public static void createFunctions(JdbcOperations session) {
     session.execute(SqlResources.read("sql/test/functions.sql"));
     session.execute(SqlResources.read("sql/test/comparable.sql"));

@@ -27,10 +27,7 @@ import java.util.concurrent.FutureTask;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 
-/**
- * One test: its events go through an outbox to the consumer's handler, and their effect is compared
- * with what it expects.
- */
+/** One YAML test, which sends events through an outbox to the handler and checks the result. */
 final class TestCase {
 
   private static final String PUT_EVENT = SqlResources.read("sql/test/put-event.sql");
@@ -56,26 +53,26 @@ final class TestCase {
   private final List<String> warnings = new ArrayList<>();
   private final List<Finding> notes = new ArrayList<>();
 
-  /** Tests that were written for 0.6.0 may leave out the columns of a row's key. */
+  /** Whether rows that produce rejects are allowed, since tests for 0.6.0 may omit key columns. */
   private final boolean toleratesRejectedRows;
 
-  /** Null if the test has none. */
+  /** The simulated runs of produce, or null if the test has no {@code runs}. */
   private Runs runs;
 
   /** The events that the topic's query finds. */
   private final FutureTask<List<Map<String, Object>>> found;
 
-  /** The parts of the test that events come from, by the events' ids. */
+  /** Maps each event's id to the YAML node of the test that defines the event. */
   private final Map<String, Map<String, Object>> sources = new HashMap<>();
 
-  /** The part of the test that the database is working on, for its errors. */
+  /** The YAML node that is being processed, so that a database error can name its line. */
   private Object current;
 
   TestCase(TestFile file, Object part, Environment settings) {
     this.file = file;
     faults = new KeyFaults(file);
     toleratesRejectedRows = !Edition.includes(settings, Edition.V0_7);
-    // A consumer does not have to name its topic.
+    // topic.name is optional for a consumer, so fall back to a placeholder.
     String name = settings.getRequiredProperty("topic.name");
     topic = name.isBlank() ? "unnamed" : name;
     test =
@@ -95,7 +92,7 @@ final class TestCase {
     if (!test.containsKey("name")) {
       throw file.mistake(part, "this test has no `name`");
     }
-    // The queries of all tests run concurrently.
+    // Start the query in its own thread, so that the queries of all tests run concurrently.
     found = new FutureTask<>(() -> find(settings));
     new Thread(found, "given").start();
   }
@@ -132,7 +129,7 @@ final class TestCase {
       return Runs.parseTime(
           TopicSettings.read(folder, Map.of()).getRequiredProperty("twinbox.produce.from"));
     } catch (DateTimeParseException | IllegalArgumentException e) {
-      // Such as a variable that only production sets.
+      // twinbox.produce.from may use a variable that only production sets, so assume no start time.
       return Instant.EPOCH;
     }
   }
@@ -164,7 +161,7 @@ final class TestCase {
     return new Result(name, mistakes, warnings, notes, null);
   }
 
-  /** Returns what is wrong, a line for each mistake. */
+  /** Runs the test, and returns one message for each failure. */
   private List<String> mistakes() throws InterruptedException {
     try {
       List<Map<String, Object>> events = found.get();
@@ -273,7 +270,7 @@ final class TestCase {
     Map<String, Object> parameters = new HashMap<>();
     parameters.put("topic", topic);
     parameters.put("event", Rows.text(Maps.filterKeys(event, name -> !name.equals("payload"))));
-    // A message may consist of attributes.
+    // The payload defaults to empty, because a message may have only attributes.
     Object payload = event.getOrDefault("payload", "");
     parameters.put(
         "payload",
@@ -283,7 +280,7 @@ final class TestCase {
     return parameters;
   }
 
-  /** Has the handler apply the events, and compares the tables. */
+  /** Runs the handler on the events, and compares the tables with the test's {@code expect}. */
   private List<String> check(List<Map<String, Object>> events) {
     Deliveries deliveries = new Deliveries(file, test, sources, handler);
     deliveries.deliver(events);
@@ -317,7 +314,7 @@ final class TestCase {
         (row, difference) -> file.at(row < 0 ? table : rows.get(row), table + difference));
   }
 
-  /** Calls a function of sql/test for a row of the test. */
+  /** Calls a temporary SQL helper function with a table's name and a row from the test file. */
   private String callFunction(String function, String table, Object row) {
     current = row;
     Map<String, Object> columns =

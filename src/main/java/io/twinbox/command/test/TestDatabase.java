@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
-/** Where one folder is checked and tested. */
+/** The database in which one topic's or consumer's folder is checked and tested. */
 public interface TestDatabase extends AutoCloseable {
 
   DataSource dataSource();
@@ -15,17 +15,17 @@ public interface TestDatabase extends AutoCloseable {
   void prepare(Connection session);
 
   /**
-   * Runs a test, and returns its mistakes. It may run again, to find rights that production lacks.
+   * Runs a test and returns its failures. It may rerun the test to find missing permissions.
    *
    * @param place the test's file and line
-   * @param attempt undoes its work. It gets the role for the handler, or "none" for the session's
+   * @param attempt runs the test under the given PostgreSQL role (or "none"), and rolls back
    */
   default List<String> test(
       DataSource session, String place, Function<String, List<String>> attempt) {
     return attempt.apply("none");
   }
 
-  /** Looks for rights that a statement lacks in production. */
+  /** Reports database permissions that the statement needs, but would lack in production. */
   default void check(Connection session, Statement statement) {}
 
   @Override

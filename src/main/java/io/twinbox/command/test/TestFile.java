@@ -27,10 +27,10 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
 import org.snakeyaml.engine.v2.schema.Schema;
 
-/** A file with tests. It knows the line of each name, map and list in it. */
+/** A parsed *.test.yaml file, which remembers the line of each YAML node for error messages. */
 final class TestFile extends StandardConstructor {
 
-  /** JSON's scalars, so that 01234 and no are strings, and YAML's nulls and merge key. */
+  /** Parses scalars as JSON does, so "01234" and "no" stay strings. YAML nulls and merges work. */
   static final Schema SCHEMA =
       new JsonSchema() {
         @Override
@@ -44,7 +44,7 @@ final class TestFile extends StandardConstructor {
         }
       };
 
-  /** Numbers keep their digits. */
+  /** The YAML settings. Decimals are parsed as BigDecimal, so that they keep all their digits. */
   private static final LoadSettings SETTINGS =
       LoadSettings.builder()
           .setSchema(SCHEMA)
@@ -52,7 +52,7 @@ final class TestFile extends StandardConstructor {
               Map.of(
                   Tag.FLOAT,
                   node -> new BigDecimal(((ScalarNode) node).getValue()),
-                  // As a value, it merges nothing.
+                  // Where "<<" is a value and not a merge key, read it as a plain string.
                   Tag.MERGE,
                   node -> "<<"))
           .build();
@@ -65,11 +65,7 @@ final class TestFile extends StandardConstructor {
     this.file = file;
   }
 
-  /**
-   * Returns the test files of a folder, by name.
-   *
-   * @throws IllegalArgumentException if a file looks like one of them but would not run
-   */
+  /** Returns a folder's test files. Throws if a test file is misnamed, and so would never run. */
   static List<TestFile> in(Path topicDir) {
     List<Finding> misnamed = MisnamedFiles.testsIn(topicDir);
     if (!misnamed.isEmpty()) {
@@ -109,7 +105,7 @@ final class TestFile extends StandardConstructor {
     return part;
   }
 
-  /** A message about a part, with its file and line. */
+  /** Prefixes the message with the file and line of the given YAML node. */
   String at(Object part, String message) {
     return "%s:%d: %s".formatted(file, lines.getOrDefault(part, 1), message);
   }
@@ -132,9 +128,7 @@ final class TestFile extends StandardConstructor {
     throw mistake(part, "this must be a list: write `- ` before each item");
   }
 
-  /**
-   * @param names the keys that the map may have; none to allow any
-   */
+  /** Returns a YAML node as a map. If {@code names} are given, any other key is rejected. */
   @SuppressWarnings("unchecked")
   Map<String, Object> map(Object part, String... names) {
     if (part != null && !(part instanceof Map)) {

@@ -36,10 +36,9 @@ import org.springframework.core.env.Environment;
 /** Runs a consumer's {@code call.camel.yaml} in a test, with a stub in place of the service. */
 final class TestedCall {
 
-  /** A request that the route has sent. */
   record Request(ClassicHttpRequest head, String body) {
 
-    /** Returns the request as a test writes it, with these headers and form fields. */
+    /** Returns the request in the test file's format, with the named headers and form fields. */
     Map<String, Object> parts(Set<String> headers, Set<String> fields) {
       Map<String, String> values = new HashMap<>();
       for (String name : headers) {
@@ -66,7 +65,7 @@ final class TestedCall {
     }
   }
 
-  /** What the service responds to each request. */
+  /** The response that the stub returns for every request. */
   record Response(int status, Map<String, String> headers, String body) {}
 
   private final CamelContext camel;
@@ -75,7 +74,10 @@ final class TestedCall {
   private List<Request> requests;
   private Response response;
 
-  /** A setting outside topic.properties may be a secret, so the test sends its name instead. */
+  /**
+   * Installs the stub of the external service. A setting from outside topic.properties may be a
+   * secret, so requests contain the setting's name instead of its value.
+   */
   TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
     this.camel = camel;
     atMostOnce =
@@ -105,10 +107,8 @@ final class TestedCall {
   }
 
   /**
-   * Returns the response for the handler.
-   *
-   * @param answer the service's response to each request
-   * @param received gets the requests
+   * Runs the call against the stub, and returns the response that the handler gets. The stub
+   * responds with {@code answer}, and adds each request to {@code received}.
    */
   String run(
       PubsubMessage message,

@@ -19,10 +19,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class TopicTests {
 
   /**
-   * @param mistakes a line for each; none if the test passes
-   * @param warnings faults that do not fail a test without `runs`
-   * @param notes those that earlier versions did not report
-   * @param skipped what the local BigQuery lacks for it; null if it has run
+   * The result of one test.
+   *
+   * @param mistakes one message for each failure, or none if the test passes
+   * @param warnings problems that do not fail the test
+   * @param notes problems that earlier versions of Twinbox did not report
+   * @param skipped why the local BigQuery cannot run the test, or null if the test has run
    */
   public record Result(
       String test,
@@ -47,17 +49,15 @@ public final class TopicTests {
   private TopicTests() {}
 
   /**
-   * @param server any PostgreSQL; nothing is committed there
-   * @param others settings that override the folder's and the environment
+   * Runs a folder's tests on any PostgreSQL server, and commits nothing. The settings in {@code
+   * others} override the folder's settings and the environment.
    */
   public static List<Result> run(Path topicDir, DataSource server, Map<String, Object> others)
       throws Exception {
     return run(topicDir, () -> new Tables(server, topicDir), others);
   }
 
-  /**
-   * @param provider is asked only if the folder has something to test
-   */
+  /** Runs a folder's tests. A database is requested only if the folder has tests or a handler. */
   public static List<Result> run(
       Path topicDir, Supplier<TestDatabase> provider, Map<String, Object> others) throws Exception {
     ConfigurableEnvironment settings = TopicSettings.read(topicDir, others);
@@ -81,7 +81,7 @@ public final class TopicTests {
     return results;
   }
 
-  /** Checks a folder with the tables that the database has. */
+  /** Checks a folder against the tables that already exist in the database. */
   public static List<Finding> check(Path topicDir, DataSource server, Consumer<Finding> warnings)
       throws SQLException {
     try (Sandbox database = new Sandbox(server, "0")) {
@@ -89,7 +89,7 @@ public final class TopicTests {
     }
   }
 
-  /** Checks a folder with the tables that its tests have. */
+  /** Checks a folder against the tables that are created for its tests. */
   public static List<Finding> checkWithTables(
       Path topicDir, TestDatabase tables, Consumer<Finding> warnings) throws SQLException {
     try (Sandbox database = new Sandbox(tables.dataSource(), "10s")) {
