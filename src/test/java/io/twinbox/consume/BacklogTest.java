@@ -13,14 +13,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real processes drain a large backlog. */
 @Tag("long")
 class BacklogTest extends TwinboxTest {
 
   private static final int EVENTS = 20_000;
 
   @Test
-  void eachEventTakesEffectOnceDespiteDuplicatesFailingCopiesAndAKilledPod() {
+  void eachEventIsAppliedOnceDespiteDuplicatesFailingCopiesAndAKilledPod() {
     createTopicAndSubscription();
     jdbc.execute("ALTER TABLE effect ADD CHECK (what <> 'fails')");
     try (TwinboxProcess killed = pod("killed");
@@ -44,7 +43,7 @@ class BacklogTest extends TwinboxTest {
         .start();
   }
 
-  /** Half of the copies are close to their event. */
+  /** Returns events mixed with duplicates. Half of the duplicates are close to their original. */
   private static List<PubsubMessage> eventsWithCopies() {
     Random random = new Random(1);
     List<PubsubMessage> messages = new ArrayList<>();

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many of the pool's connections the messages of a process get. */
 @Tag("slow")
 class ConnectionsTest extends TwinboxTest {
 
@@ -41,10 +40,10 @@ class ConnectionsTest extends TwinboxTest {
     }
   }
 
-  /** Camel's throttle would let more pass after 10 seconds. */
+  /** The handlers block for 12 seconds, because Camel's throttle would admit more after 10. */
   @Test
   @Tag("long")
-  void messagesWithCallsKeepToTheConcurrencyHoweverLongTheyTake() throws Exception {
+  void theConcurrencyLimitHoldsForSlowHandlersOfMessagesWithCalls() throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
         "CREATE FUNCTION gated() RETURNS text LANGUAGE plpgsql AS $$ BEGIN IF nextval('runs') > 1 THEN %s END IF; RETURN ''; END $$; CREATE SEQUENCE runs"

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.Environment;
 
-/** A consumer and its repairs, with a key of several parts. */
 @Tag("slow")
 class ConsumeByKeyTest extends TwinboxTest {
 
@@ -46,7 +45,7 @@ class ConsumeByKeyTest extends TwinboxTest {
   }
 
   @Test
-  void eachEventTakesEffectOnceHoweverItArrives() throws IOException {
+  void eachEventWithACompositeKeyIsAppliedOnceDespiteDuplicatesAndReplays() throws IOException {
     topicFile(
         "post.sql",
         "INSERT INTO effect VALUES (:#${header.source} || (CAST(convert_from(:#${body}, 'UTF8') AS json) ->> 'id'))");

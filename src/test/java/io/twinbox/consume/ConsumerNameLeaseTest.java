@@ -13,9 +13,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Tag("slow")
 class ConsumerNameLeaseTest extends TwinboxTest {
 
-  /** As in a topic folder that was copied. Each event would take effect for only one of them. */
+  /** If two subscriptions shared a consumer name, only one of them would apply each event. */
   @Test
-  void aSubscriptionIsNotReadUnderTheConsumerNameOfAnotherOne() throws Exception {
+  void aSubscriptionIsNotReadWhileAnotherSubscriptionUsesItsConsumerName() throws Exception {
     createTopicAndSubscription();
     pubSub.createSubscription(PROJECT, "orders-copy", TOPIC);
     start("dispatch,consume");

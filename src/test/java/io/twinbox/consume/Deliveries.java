@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import org.apache.camel.Processor;
 
-/** Messages for tests that send them to a route of consume themselves. */
+/** Creates messages for tests that bypass Pub/Sub and invoke a consumer's route directly. */
 public final class Deliveries {
 
   private Deliveries() {}

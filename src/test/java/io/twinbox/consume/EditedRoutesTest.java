@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Makes the edits of docs/edit-built-in-routes.md, and edits that would lose events. */
+/** Tests edits of the built-in routes: the documented ones, and ones that could lose events. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,7 +45,7 @@ class EditedRoutesTest extends TwinboxTest {
   private static final String MISHANDLED =
       "The built-in routes did not apply the message exactly once. See docs/edit-built-in-routes.md";
 
-  /** What the edits below abbreviate. Each of them leaves other messages than "odd" alone. */
+  /** Abbreviations for YAML in the edits. ODD and OTHER limit an edit to the message "odd". */
   private static final Map<String, String> SHORT =
       Map.of(
           "ODD", "simple: \"${header.outbox_id} == 'odd'\"",
@@ -113,7 +113,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void theLogLineOfThePageIsWritten(CapturedOutput output) throws Exception {
+  void theDocumentedEditThatAddsALogStepLogsTheEvent(CapturedOutput output) throws Exception {
     editAsThePageShows("consume");
 
     send("logged", "event");
@@ -123,7 +123,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void anOptionWithoutEffectIsLoggedWithoutItsValue(CapturedOutput output) throws Exception {
+  void anIgnoredEndpointOptionIsLoggedWithoutItsValue(CapturedOutput output) throws Exception {
     String options = "$0$1ackMode: NONE\n$1serviceAccountKey: top-secret\n";
     load("consume", Files.readString(file("consume")).replaceFirst("( +)projectId: .*\n", options));
 
@@ -138,7 +138,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void theAttributeOfThePageIsOnEveryEvent() throws Exception {
+  void theDocumentedEditThatAddsAnAttributeSetsItOnEveryEvent() throws Exception {
     editAsThePageShows("publish");
 
     UUID plain = put("plain");
@@ -152,7 +152,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void headersReplaceNoAttributeOfAnEventAndReservedOnesAreNotPublished() throws Exception {
+  void headersDoNotOverwriteEventAttributesAndReservedHeadersAreNotPublished() throws Exception {
     StringBuilder steps = new StringBuilder();
     for (String name :
         "OUTBOX_ID outbox_created_at TYPE kind CAMELOwn googOwn Authorization breadcrumbId"
@@ -187,7 +187,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void theStepOfThePageIsCommittedWithTheEffectOrNotAtAll() throws Exception {
+  void theDocumentedAuditStepCommitsAndRollsBackWithTheHandler() throws Exception {
     MatchResult sql = onThePage("Create `(\\S+)`:\n\n```sql\n(.*?)```");
     Path classes = topicDir.resolve("classes");
     Files.createDirectories(classes.resolve(sql.group(1)).getParent());
@@ -209,14 +209,14 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void anEventThatTheHandlerIgnoresKeepsItsKey() {
+  void anEventThatTheHandlerIgnoresIsStillRecordedInTheInbox() {
     send("ignored", "ignored");
 
     assertThat(count("transactional_inbox")).isOne();
     assertThat(count("inbox_message")).isZero();
   }
 
-  /** The last column replaces all steps of the route. */
+  /** Each case has a built-in route, a payload, and steps that replace all steps of the route. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -238,7 +238,7 @@ class EditedRoutesTest extends TwinboxTest {
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [HANDLE, {filter: {ODD, steps: [{rollback: {markRollbackOnlyLast: true}}]}}]}}]}}
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [{choice: {when: [{ODD, steps: [{wireTap: {uri: 'direct:handle'}}]}], otherwise: {steps: [HANDLE]}}}]}}]}}
           """)
-  void aSkippedMessageBecomesADeadLetterAlsoInASharedTransaction(
+  void aMessageThatAnEditedRouteSkipsBecomesADeadLetterEvenInABatch(
       String route, String payload, String steps, CapturedOutput output) throws Exception {
     replaceSteps(route, steps);
     int logged = output.length();
@@ -262,8 +262,8 @@ class EditedRoutesTest extends TwinboxTest {
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [{log: nothing}]}}]}}
           apply   | fails | {doTry: {steps: [{to: 'sql:SELECT 1 / 0'}], CATCH}}
           """)
-  void aSkippedMessageStaysADeadLetterWhenItIsReplayed(String route, String payload, String steps)
-      throws Exception {
+  void aMessageThatAnEditedRouteSkipsStaysADeadLetterWhenItIsReplayed(
+      String route, String payload, String steps) throws Exception {
     replaceSteps(route, steps);
 
     send("odd", payload);
@@ -304,7 +304,7 @@ class EditedRoutesTest extends TwinboxTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"{wireTap: {uri: 'direct:attempt'}}", "{threads: {poolSize: 1}}, ATTEMPT"})
-  void aMessageOnAnotherThreadTakesEffectOnceWithItsKey(String steps) throws Exception {
+  void aMessageThatAnEditedRouteMovesToAnotherThreadIsAppliedOnce(String steps) throws Exception {
     replaceSteps(
         "consume",
         "{choice: {when: [{ODD, steps: [%s]}], otherwise: {steps: [ATTEMPT]}}}".formatted(steps));
@@ -325,7 +325,7 @@ class EditedRoutesTest extends TwinboxTest {
           dead-letter-is-stored | {rollback: {markRollbackOnly: true}}
           dead-letter-store     | {setBody: {simple: "${null}"}}, {stop: {}}
           """)
-  void aMessageThatDeadLetterDoesNotStoreIsNotAcknowledged(String before, String steps)
+  void aFailedMessageIsNotAcknowledgedIfAnEditedRouteDoesNotStoreIt(String before, String steps)
       throws Exception {
     insertBefore("dead-letter", before, counter() + steps);
 
@@ -339,7 +339,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageThatReplaySkipsStaysStored() throws Exception {
+  void aMessageThatAnEditedReplayRouteSkipsStaysStored() throws Exception {
     send("odd", "fails");
     insertBefore("replay", "replay-attempt", "{stop: {}}");
 
@@ -358,8 +358,8 @@ class EditedRoutesTest extends TwinboxTest {
           publish-send   | {to: "sql:classpath:sql/dispatch/settle.sql"}
           publish-settle | {stop: {}}
           """)
-  void anEventStaysInTheOutboxUnlessItIsSentAndSettled(String before, String steps)
-      throws Exception {
+  void anEventStaysInTheOutboxIfAnEditedRouteSkipsPublishingOrRecordingTheResult(
+      String before, String steps) throws Exception {
     insertBefore("publish", before, counter() + steps);
 
     UUID id = put("event");
@@ -383,7 +383,7 @@ class EditedRoutesTest extends TwinboxTest {
     awaitAcknowledgements();
   }
 
-  /** "odd" and another message arrive while the only worker is busy, so they form a batch. */
+  /** Publishes two messages while the only worker is busy, so that they form a batch. */
   private void sendTogether(String payload) throws Exception {
     try (Connection gate = dataSource(databaseUrl).getConnection();
         Statement statement = gate.createStatement()) {

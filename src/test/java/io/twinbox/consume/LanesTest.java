@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which message begins next. */
+/** Tests the order in which waiting messages are handed to the workers. */
 class LanesTest {
 
   private final Pace pace = spy(new Pace(InstantSource.system()));
@@ -55,7 +55,8 @@ class LanesTest {
   }
 
   @Test
-  void largeMessagesTakeTurnsWhileSmallOnesPass() throws InterruptedException {
+  void largeMessagesWaitForMemoryInOrderWhileSmallMessagesOvertakeThem()
+      throws InterruptedException {
     add("large", "", 60);
     add("larger than the limit", "C", 500);
     add("behind it", "C", 0);
@@ -74,7 +75,7 @@ class LanesTest {
   }
 
   @Test
-  void onlyOneConsumerOfAProcessExceedsItsShareOfMemory() throws InterruptedException {
+  void onlyOneConsumerOfAProcessAtATimeMayExceedItsShareOfMemory() throws InterruptedException {
     Lanes ofOtherConsumer = lanes;
     add("first", "", 500);
     Run first = next("first");
@@ -87,9 +88,10 @@ class LanesTest {
     next("second");
   }
 
-  /** Pub/Sub gives a new pod only ordering keys of which the others hold no message. */
+  /** Pods must drain some ordering keys, because Pub/Sub moves only drained keys to new pods. */
   @Test
-  void someLanesAreDrainedWhileTheOthersTakeTurns() throws InterruptedException {
+  void someOrderingKeysAreDrainedFirstWhileTheRestAreServedRoundRobin()
+      throws InterruptedException {
     lanes = new Lanes(pace, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
       for (String orderingKey : List.of("A", "B", "C")) {
@@ -112,9 +114,9 @@ class LanesTest {
     next("B2");
   }
 
-  /** Its attempt is counted already, and the pause must not cost it one. */
+  /** Claiming a stored message counts as an attempt, which a pause must not waste. */
   @Test
-  void aStoredMessageThatWasTakenBeforeAPauseStillBegins() throws InterruptedException {
+  void aStoredMessageThatWasClaimedBeforeAPauseIsStillProcessed() throws InterruptedException {
     lanes = new Lanes(pace, pause, 100, oversized, 1);
     add("first", "A", 0);
     add("second", "A", 0);
@@ -130,7 +132,7 @@ class LanesTest {
   }
 
   @Test
-  void freshAndStoredMessagesTakeTurns() throws InterruptedException {
+  void newAndStoredMessagesGetPermitsAlternately() throws InterruptedException {
     add("first", "", 0);
     add("second", "", 0);
 
@@ -142,7 +144,8 @@ class LanesTest {
   }
 
   @Test
-  void freshMessagesWaitInTheirLaneForTheStoredOnesUnlessTheyAreMany() throws InterruptedException {
+  void newMessagesWaitForStoredMessagesOfTheirOrderingKeyUnlessTooManyAreWaiting()
+      throws InterruptedException {
     addStored("first", "C");
     add("fresh", "C", 0);
     Run first = next("first");
@@ -160,7 +163,8 @@ class LanesTest {
   }
 
   @Test
-  void messagesBehindOneThatHasToWaitAreStoredTogether() throws InterruptedException {
+  void messagesBehindAPostponedMessageOfTheirOrderingKeyAreHeldBackInOneBatch()
+      throws InterruptedException {
     IntStream.range(0, 4).forEach(i -> add("event " + i, "C", 0));
     Run failed = next("event 0");
     failed.messages().get(0).postpone();
@@ -173,10 +177,11 @@ class LanesTest {
     assertThat(next("later").messages().get(0).isHeldBack()).isFalse();
   }
 
-  /** Such as the only probe during an outage, when no stored message is due. */
+  /** During an outage, the only permit to call is returned unused if no stored message is due. */
   @Test
   @Timeout(180)
-  void aTurnThatIsPassedOnIsNoticed() throws InterruptedException {
+  void aWaitingMessageStartsWhenAPermitIsAvailableEarlierThanExpected()
+      throws InterruptedException {
     doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
         .when(pace)
         .nanosUntilPermit();
@@ -186,7 +191,7 @@ class LanesTest {
   }
 
   @Test
-  void aDocumentNeedsMemoryByItsStructure() {
+  void theMemoryEstimateForAJsonPayloadDependsOnItsStructure() {
     assertThat(needed("[" + "{\"a\":1},".repeat(1_125_000) + "1]")).isBetween(200L, 300L);
     assertThat(needed("[\"" + "{,:".repeat(3_000_000) + "\"]")).isBetween(50L, 80L);
     assertThat(needed("{\"a\": 1}")).isZero();

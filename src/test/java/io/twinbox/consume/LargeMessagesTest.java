@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The largest messages that Pub/Sub allows, in processes that exit when their heap is full. */
+/** Tests the largest messages that Pub/Sub allows, in processes that exit when out of memory. */
 class LargeMessagesTest extends TwinboxTest {
 
   private static final String SMALL_OBJECTS = "[" + "{\"a\":1},".repeat(1_125_000) + "1]";
@@ -40,7 +40,7 @@ class LargeMessagesTest extends TwinboxTest {
     IntStream.range(0, count).forEach(i -> publish(payload, Map.of("outbox_id", name + i)));
   }
 
-  /** The heap has room to parse only one of the dense ones at a time. */
+  /** The heap has room to parse only one payload of a million small JSON objects at a time. */
   @Test
   @Tag("slow")
   void aBacklogIsAppliedWithinThePodsHeap() {
@@ -81,7 +81,7 @@ class LargeMessagesTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aLargeMessageCrashesOnlyOneProcess() {
+  void aMessageThatExhaustsTheHeapIsADeadLetterAfterOneCrash() {
     publish("dense", 1, SMALL_OBJECTS);
 
     try (TwinboxProcess pod = pod(240)) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.apache.camel.Exchange;
 import org.springframework.beans.factory.BeanFactory;
 
-/** Takes the place of the workers' threads: one message at a time, on the caller's thread. */
+/** Replaces the worker threads in tests, and processes each message on the caller's thread. */
 public final class ManualWorkers {
 
   private final BeanFactory beans;
@@ -43,9 +43,9 @@ public final class ManualWorkers {
   }
 
   /**
-   * Returns whether the message was acknowledged.
+   * Delivers the message, and returns whether it was acknowledged.
    *
-   * @param consume sends an exchange through that route
+   * @param consume sends an exchange through consume.camel.yaml
    */
   public boolean deliver(PubsubMessage message, Consumer<Consumer<Exchange>> consume) {
     Source source = new Source(delivery -> consume.accept(delivery::fill), null);
@@ -54,9 +54,9 @@ public final class ManualWorkers {
   }
 
   /**
-   * Attempts a stored message and those that follow it, and returns whether one was due.
+   * Attempts a stored message and its successors, and returns whether any message was due.
    *
-   * @param replay runs that route
+   * @param replay runs replay.camel.yaml
    */
   public boolean attemptStored(Runnable replay) {
     Queue<Permit> permits = beans.getBean(StoredMessages.class).permits;
@@ -75,7 +75,7 @@ public final class ManualWorkers {
     return wasDue;
   }
 
-  /** The pod's own pace follows the real time, so each message gets a new one. */
+  /** Returns a permit from a new rate limiter, because the pod's limiter depends on real time. */
   private static Permit permit() {
     return new Pace(Clock.systemUTC()).tryAcquire(true);
   }
@@ -100,7 +100,7 @@ public final class ManualWorkers {
       route.accept(delivery);
     }
 
-    /** A message that cannot be stored is given up at once. */
+    /** Returns false, so that the worker does not retry when storing a message fails. */
     @Override
     public boolean isOpen() {
       return false;

@@ -57,7 +57,7 @@ class MessageKeyTest {
         .build();
   }
 
-  /** Returns the consumer's key, and checks that repairs compute the same. */
+  /** Returns the message key, and asserts that the SQL function for repairs computes the same. */
   private static String key(String setting, String payload, Map<String, String> attributes) {
     PubsubMessage message = message(payload, attributes);
     String key = keys(setting).of(message);
@@ -73,7 +73,7 @@ class MessageKeyTest {
     return key;
   }
 
-  /** Inboxes hold these keys forever. */
+  /** The expected keys must never change, because inbox tables keep message keys forever. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -102,18 +102,22 @@ class MessageKeyTest {
           payload.id                         | {"id": 1, "cut                           |
           payload.id                         | ''                                       |
           """)
-  void aKeyIsMadeOfItsParts(String setting, String payload, String key) {
+  void theKeyIsBuiltFromTheConfiguredPartsAndIsNullIfAPartIsUnusable(
+      String setting, String payload, String key) {
     assertThat(key(setting, payload, Map.of("a.b", "50% a:b, ü"))).isEqualTo(key);
   }
 
   @Test
-  void aFieldThatOccursTwiceIsNoKey() {
+  void aPayloadWhoseKeyFieldOccursTwiceHasNoKey() {
     assertThat(keys("payload.id").of(message("{\"id\": 1, \"id\": 2}", Map.of()))).isNull();
   }
 
-  /** Pods of 0.3.0 find no key in a longer attribute, so an operator may have assigned another. */
+  /**
+   * An overlong attribute must not be hashed into a key: version 0.3.0 treats it as missing, so an
+   * operator may already have assigned a different key.
+   */
   @Test
-  void onlyListsAreHashed() {
+  void anOverlongKeyIsHashedOnlyIfItHasSeveralParts() {
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256)))).hasSize(256);
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256) + "x"))).isNull();
     assertThat(key("message-id,attributes.a", "", Map.of("a", "x".repeat(195)))).hasSize(200);
@@ -147,7 +151,7 @@ class MessageKeyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\"%s\"", "[%s0]"})
-  void aLargePayloadIsNotCopied(String data) {
+  void extractingTheKeyDoesNotCopyALargePayload(String data) {
     String payload = "{\"data\": %s, \"id\": 7}".formatted(data.formatted("1,".repeat(4_990_000)));
     PubsubMessage message = message(payload, Map.of());
     MessageKey keys = keys("payload.id");
@@ -167,7 +171,7 @@ class MessageKeyTest {
   }
 
   @Test
-  void keyAttributeMeansASinglePart() {
+  void theKeyAttributeSettingNamesOneAttributeAndMustAgreeWithTheKeySetting() {
     assertThat(KeyProperties.of(settings("attributes.outbox_id", "a, b")).parts())
         .containsExactly("attributes.a, b");
     assertThat(KeyProperties.of(settings("attributes.id", "id")).parts())
@@ -190,7 +194,7 @@ class MessageKeyTest {
         "message_id",
         "payload.id,"
       })
-  void aSettingThatNamesNoPartsIsRejected(String setting) {
+  void aMalformedKeySettingIsRejected(String setting) {
     String message = "twinbox.consume.key must list attributes.NAME, payload.FIELD or message-id";
     assertThat(BindingCheck.check(settings(setting, "outbox_id")).toString()).contains(message);
     assertThatThrownBy(() -> KeyProperties.of(settings(setting, "outbox_id")))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class OrderingKeysTest extends TwinboxTest {
 
-  /** The client hands messages over on another thread, so a later response can come first. */
+  /** Pub/Sub's client delivers on another thread, so a keep-alive can overtake a message. */
   @Test
   void aKeepAliveDoesNotTakeTheOrderingKeyOffAMessage() {
     createTopicAndSubscription(true);

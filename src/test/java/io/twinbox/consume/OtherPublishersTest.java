@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The settings in docs/other-publishers.md tell each publisher's events apart. */
+/** Tests that the settings in docs/other-publishers.md give each event a distinct key. */
 class OtherPublishersTest {
 
   private static final String STORAGE =
@@ -28,7 +28,7 @@ class OtherPublishersTest {
   private static final String CHANGE =
       "{'before': null, 'after': {'id': %d}, 'source': {'txId': 560, 'lsn': %d}, 'op': 'c'}";
 
-  /** Events that differ in as little as possible. */
+  /** Sample events of each publisher, which differ from each other as little as possible. */
   private static final Map<String, List<PubsubMessage>> EVENTS =
       Map.of(
           "Twinbox",

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Handlers that check rows before they write, without a lock. */
+/** Tests serializable isolation for handlers that read before they write, without a lock. */
 @Tag("slow")
 class SerializableTest extends TwinboxTest {
 
@@ -50,18 +50,18 @@ class SerializableTest extends TwinboxTest {
     topicFile(
         "topic.properties",
         "spring.datasource.hikari.transaction-isolation=TRANSACTION_SERIALIZABLE");
-    // The backoff grows with this number.
+    // Serialization conflicts must not lengthen the backoff, which grows with "failures".
     jdbc.execute(
         "ALTER TABLE transactional_inbox_dead_letter ADD CHECK (failures <= 1 OR reason !~ 'serialize')");
     createTopicAndSubscription(true);
   }
 
-  /** With one attempt, a failure that counted would make a dead letter. */
+  /** Starts a pod with max-attempts=1, so that a wrongly counted conflict causes a dead letter. */
   private void startPod(int batchSize) {
     start("consume", "twinbox.consume.max-attempts=1", "twinbox.consume.batch-size=" + batchSize);
   }
 
-  /** Five guests in a row want the same room. */
+  /** Publishes a booking request for each guest. Five consecutive guests want the same room. */
   private void request(int guests, IntFunction<String> orderingKey) {
     IntStream.range(0, guests)
         .mapToObj(
@@ -98,11 +98,11 @@ class SerializableTest extends TwinboxTest {
   }
 
   @Test
-  void noRoomIsOverbooked() {
+  void concurrentBookingsWithoutLocksNeverBookARoomTwice() {
     jdbc.execute(
         "ALTER DATABASE %s SET default_transaction_isolation = serializable"
             .formatted(jdbc.queryForObject("SELECT current_database()", String.class)));
-    // The test's own queries must not take part in the handlers' conflicts.
+    // The test's own queries use read committed, so that they cause no serialization conflicts.
     String readCommitted = "?options=-c%20default_transaction_isolation=read%5C%20committed";
     jdbc = new JdbcTemplate(dataSource(databaseUrl + readCommitted));
     startPod(1);
@@ -129,7 +129,7 @@ class SerializableTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void eachGuestIsChargedOnce() throws Exception {
+  void serializationConflictsDoNotRepeatExternalCalls() throws Exception {
     try (LocalProvider provider = new LocalProvider(0)) {
       topicFile(
           "call.camel.yaml",
@@ -155,7 +155,7 @@ class SerializableTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void aPodStartsWhileAnotherRenewsTheConsumersName() throws Exception {
+  void aPodStartsWhileAnotherPodRenewsTheLeaseOnTheConsumerName() throws Exception {
     startPod(1);
     try (Connection other = dataSource(databaseUrl).getConnection();
         Statement renew = other.createStatement()) {

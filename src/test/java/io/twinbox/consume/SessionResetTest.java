@@ -35,7 +35,7 @@ class SessionResetTest extends TwinboxTest {
   }
 
   @Test
-  void theRoleAndSettingsThatASessionBeganWithComeBack() {
+  void aResetRestoresTheSessionsInitialRoleAndSettings() {
     session.execute("SET ROLE pg_monitor; SET search_path = ledger, public");
     String reset = reset();
 
@@ -53,7 +53,7 @@ class SessionResetTest extends TwinboxTest {
     "NOSUPERUSER, SET ROLE pg_monitor",
     "SUPERUSER, SET SESSION AUTHORIZATION pg_monitor"
   })
-  void aSessionThatHasBecomeAnotherUserIsItsOwnAgain(String kind, String change)
+  void aResetRestoresTheLoginUserAfterTheSessionHasSwitchedUsers(String kind, String change)
       throws SQLException {
     String user = "a " + kind;
     jdbc.execute(
@@ -69,7 +69,7 @@ class SessionResetTest extends TwinboxTest {
   }
 
   @Test
-  void whatWasSetToItsDefaultCostsNoStatement() {
+  void aSettingWithItsDefaultValueAddsNothingToTheResetStatement() {
     String untouched = reset();
 
     session.execute(

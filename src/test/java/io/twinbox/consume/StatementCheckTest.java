@@ -18,7 +18,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 class StatementCheckTest extends TwinboxTest {
 
   @Test
-  void aProcessTakesNothingAndIsNotReadyUntilItsTableExists(CapturedOutput log) throws Exception {
+  void aConsumerReadsNoMessagesAndIsNotReadyUntilItsHandlersTableExists(CapturedOutput log)
+      throws Exception {
     createTopicAndSubscription();
     publish("event", Map.of("outbox_id", "1"));
     jdbc.execute("ALTER TABLE effect RENAME TO not_migrated");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class StoppedPodTest extends TwinboxTest {
 
   @Test
-  void aPodThatIsStoppedDuringASlowHandlerExitsAndKeepsItsMessage() throws Exception {
+  void aPodThatIsStoppedDuringASlowHandlerExitsWithoutLosingTheMessage() throws Exception {
     createTopicAndSubscription(true);
     try (TwinboxProcess pod = configure(TwinboxProcess.classes("stopped"), "consume").start();
         Connection other = dataSource(databaseUrl).getConnection();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** What V6 does with messages that wait, in interleavings that are rare in a running system. */
+/** Tests the SQL that keeps stored messages in order, in rare interleavings of transactions. */
 class StoredMessagesTest extends TwinboxTest {
 
   private void store(String key, String dueAt) {
@@ -29,7 +29,10 @@ class StoredMessagesTest extends TwinboxTest {
         "SELECT idempotency_key FROM inbox_take('ledger', 10, 1)", String.class);
   }
 
-  /** The commit may wait for a replica after the trigger has looked for the next message. */
+  /**
+   * A message can be stored after its predecessor's trigger has looked for a successor, but before
+   * the predecessor's commit ends, for example while the commit waits for a replica.
+   */
   @Test
   void aMessageStoredWhileTheOneBeforeItIsCommittedDoesNotWaitForever() throws Exception {
     store("first", "now()");
@@ -47,20 +50,20 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   private void applied(String key) {
-    // The statement of pods that do not know what waits.
+    // Use a plain DELETE, like pods that are unaware of held-back messages.
     jdbc.update(
         "DELETE FROM transactional_inbox_dead_letter WHERE dead_letter_key = 'key:' || ?", key);
   }
 
   @Test
-  void theNextMessageIsWokenByWhoeverRemovesTheOneBeforeIt() {
+  void theNextMessageOfAnOrderingKeyBecomesDueWhenItsPredecessorsAreRemoved() {
     store("first", "'infinity'");
     store("second", "NULL");
     store("third", "NULL");
     store("fourth", "NULL");
     assertThat(take()).isEmpty();
 
-    // Out of its turn, by an operator
+    // An operator discards the second message while the first is still stored.
     jdbc.queryForList(
         "SELECT inbox_discard(ARRAY[id], 'test') FROM transactional_inbox_dead_letter WHERE"
             + " idempotency_key = 'second'");
@@ -73,7 +76,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageThatNobodyHasWokenIsFound() {
+  void theWakeStatementMakesStrandedMessagesDue() {
     store("left over", "'infinity'");
     store("second", "NULL");
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'left over')");
@@ -92,9 +95,9 @@ class StoredMessagesTest extends TwinboxTest {
     assertThat(take()).containsExactly("second");
   }
 
-  /** Such as one without a key, which could also be given a wrong one. */
+  /** A dead letter is not retried automatically: if it lacks a key, it could get a wrong one. */
   @Test
-  void aDeadLetterBehindAnotherMessageWaitsForAnOperator() {
+  void aDeadLetterIsNotRetriedWhenItsPredecessorIsApplied() {
     store("first", "now()");
     store("dead", "'infinity'");
     store("third", "NULL");
@@ -110,7 +113,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void thousandsBehindADeadLetterAreNotReadForMessagesOfOtherKeys() throws Exception {
+  void aMessageDoesNotScanThousandsOfHeldBackMessagesOfAnotherOrderingKey() throws Exception {
     store("dead", "'infinity'");
     jdbc.execute(
         """
@@ -122,7 +125,7 @@ class StoredMessagesTest extends TwinboxTest {
     try (Connection connection = dataSource(databaseUrl).getConnection()) {
       connection.setAutoCommit(false);
       JdbcTemplate consumer = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-      // After ten times, the driver has prepared the statement and PostgreSQL keeps its plan.
+      // Run the statement more than ten times, so that PostgreSQL switches to its cached plan.
       for (int i = 0; i < 20; i++) {
         consumer.queryForMap(
             SqlResources.read("sql/consume/take-key-in-order.sql"), "ledger", "fresh " + i, "D");
@@ -136,9 +139,9 @@ class StoredMessagesTest extends TwinboxTest {
     }
   }
 
-  /** An outage of days, with hundreds of failures. */
+  /** The 600 failures simulate an outage of several days. */
   @Test
-  void theReplayOfADeadLetterOutlastsAnOutage() {
+  void aReplayedDeadLetterKeepsBeingRetriedDuringAnOutage() {
     store("dead", "'infinity'");
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET attempts = 10, failures = 600, replay = true");
@@ -162,12 +165,12 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageThatEndsItsProcessIsADeadLetterAfterItsLastAttempt() {
+  void aMessageThatCrashesItsProcessIsADeadLetterAfterItsLastAttempt() {
     store("killer", "now()");
     for (int attempt = 1; attempt <= 10; attempt++) {
       assertThat(take()).containsExactly("killer");
       assertThat(count("inbox_dead")).as("during the attempt").isZero();
-      // A minute or two later
+      // Skip the minute or two until the message is due again.
       jdbc.execute(
           "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at < 'infinity'");
     }

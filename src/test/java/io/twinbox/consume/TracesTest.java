@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A topic with a call, whose handler emits an event. */
+/** Tests tracing with a consumer that calls an external service and emits an event. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class TracesTest extends TwinboxTest {
@@ -138,7 +138,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageOfGooglesClientContinuesItsTraceAndSoDoesItsDuplicate() {
+  void aMessageFromGooglesClientLibraryAndItsDuplicateContinueThePublishersTrace() {
     String trace = newTrace();
     Map<String, String> attributes =
         Map.of("outbox_id", "google", "googclient_traceparent", parent(trace));
@@ -162,7 +162,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageThatWaitsForAFailedOneIsNoError() {
+  void theSpanOfAMessageThatWaitsBehindAFailedMessageIsNotMarkedAsAnError() {
     provider.answerWith(request -> new Answer(201, "{}"));
     publish(
         List.of(
@@ -178,7 +178,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void aTraceThatIsNotSampledHasNoSpansButIsCarriedOn() {
+  void aTraceThatIsNotSampledHasNoSpansButIsPropagated() {
     String trace = newTrace();
     publish(
         List.of(
@@ -198,7 +198,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void anEmittedEventKeepsItsOwnTraceparentAndStaysWithinTheLimits() {
+  void theHandlersTraceIsNotAddedToAnEventThatHasATraceparentOrTooManyAttributes() {
     jdbc.execute(
         """
         BEGIN;
@@ -233,7 +233,7 @@ class TracesTest extends TwinboxTest {
             spans -> spans.size() == count);
   }
 
-  /** An attribute of the event that was emitted for a message. */
+  /** Returns an attribute of the event that the handler emitted for the given message. */
   private String emitted(String id, String attribute) {
     return jdbc.queryForObject(
         "SELECT attributes ->> ? FROM pubsub_outbox WHERE attributes ->> 'of' = ?",

@@ -17,10 +17,11 @@ class FirstQueryTest extends TwinboxTest {
   private final FirstQuery insert =
       new FirstQuery("INSERT INTO taken VALUES (CAST(? AS int)) RETURNING id");
 
-  /** The driver prepares a statement on the server from its fifth use. */
+  /** Runs eight transactions, because the driver prepares on the server from the fifth use on. */
   @ParameterizedTest
   @ValueSource(strings = {"", "?preferQueryMode=simple", "?autosave=always", "?prepareThreshold=0"})
-  void itCommitsAndRollsBackWithWhatFollows(String options) throws SQLException {
+  void theFirstQueryCommitsAndRollsBackWithTheRestOfItsTransaction(String options)
+      throws SQLException {
     try (Connection connection = connect(options)) {
       for (int id = 1; id <= 8; id++) {
         insert.run(connection, ResultSet::next, "" + id);
@@ -38,7 +39,7 @@ class FirstQueryTest extends TwinboxTest {
   }
 
   @Test
-  void afterItsFailureTheConnectionStillCommitsNothingByItself() throws SQLException {
+  void autoCommitStaysOffAfterTheFirstQueryFails() throws SQLException {
     try (Connection connection = connect("");
         Statement statement = connection.createStatement()) {
       assertThatThrownBy(() -> insert.run(connection, ResultSet::next, "no number"))

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The rules of a hold. {@link RecoveryTest} has real restores. */
+/** Tests when work stops after a suspected restore. {@link RecoveryTest} has real restores. */
 class HoldTest extends TwinboxTest {
 
   private Pause process(boolean obeys, String instance) {
@@ -34,7 +34,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void anotherInstanceIsHeldOnceAndKeepsTheTimeOfItsBackup() {
+  void aDatabaseClonedToAnotherInstanceIsPutOnHoldOnceAndItsBackupTimeIsRecorded() {
     assertThat(process(true, "").allowsWork()).isTrue();
     Pause old = process(true, "first");
     assertThat(old.allowsWork()).isTrue();
@@ -53,7 +53,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessThatHasLostNothingEndsTheHoldOfAFailoverUntilAnotherKnowsBetter() {
+  void theHoldAfterAFailoverEndsIfNoWorkWasLostButReturnsWhenALossIsReported() {
     process(true, "");
     UUID old = onlyProcess();
     jdbc.execute("UPDATE twinbox_database SET timeline = 'earlier'");
@@ -65,7 +65,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessThatHasNotSeenTheEndCannotSayThatNothingWasLost() {
+  void aProcessWithAStaleHeartbeatCannotEndTheHoldAfterAFailover() {
     process(true, "");
     UUID cutOff = onlyProcess();
     jdbc.execute("UPDATE twinbox_process SET seen_at = seen_at - interval '1 minute'");
@@ -75,7 +75,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void noWorkBeginsBetweenAHoldAndThePauseThatFollowsIt() {
+  void noWorkBeginsWhileAHoldIsReplacedByAPause() {
     JdbcClient client = spy(JdbcClient.create(jdbc));
     Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
@@ -98,7 +98,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aLostEventWithoutAKeyIsLeftToAnOperatorAlsoIfItsDeliveryHasFailed() {
+  void aFailedMessageBecomesADeadLetterIfARestoreLostItsEventAndItHasNoEventKey() {
     String id = "01a2c3fb-a820-7e9e-9ff3-5b283f56b6fe";
     jdbc.execute("INSERT INTO twinbox_restore VALUES (now() - interval '1 hour', now())");
     jdbc.update(
@@ -117,7 +117,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void theBackupsTimeIsUnknownIfANewProcessHasWorkedSince() {
+  void theBackupTimeIsUnknownIfANewProcessHasWorkedSinceTheRestore() {
     process(true, "");
 
     assertThat(isHeldAfter(UUID.randomUUID(), "lost heartbeat")).isTrue();

@@ -49,7 +49,7 @@ class NameCheckTest extends TwinboxTest {
     "twinbox.consume.key, ledger, payload.id",
     "twinbox.consumer, " + SUBSCRIPTION_PATH + ", ledger-v2"
   })
-  void aProcessWithAnotherNameDoesNotStartUntilItIsAccepted(
+  void aChangedTopicSourceKeyOrConsumerBlocksStartupUntilAnOperatorAcceptsIt(
       String setting, String usedBy, String value) {
     check();
 
@@ -64,7 +64,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerThatIsRenamedWithItsTopicLeavesNoScheduledEventBehind() {
+  void aRenamedConsumerCannotSwitchTopicsWhileTheOldTopicHasScheduledEvents() {
     String accept = "SELECT twinbox_accept_name(?, ?, ?, 'test')";
     check();
     jdbc.execute("SELECT outbox_schedule('orders', 'x', event_key => 'a', due_at => now())");
@@ -78,7 +78,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void topicsShareASourceAndHaveSeveralConsumersWhoseSubscriptionsMayChange() {
+  void aRenamedSubscriptionASecondConsumerAndASecondTopicPassTheCheck() {
     check();
     check("subscription.name=renamed", "twinbox.consume.key=attributes.outbox_id ");
     check("subscription.name=orders-stock", "twinbox.consumer=stock");
@@ -87,7 +87,7 @@ class NameCheckTest extends TwinboxTest {
     assertThat(count("twinbox_name WHERE value = 'shop'")).isEqualTo(2);
   }
 
-  /** Starts a topic with the source shop, and gives it a watermark. */
+  /** Runs the startup check for a topic with the source "shop", and stores a watermark. */
   private void produce(String topic, String from) throws IOException {
     topicFile("query.sql", "SELECT * FROM " + from);
     check("topic.name=" + topic, "twinbox.consumer=" + topic, "subscription.name=" + topic);
@@ -97,7 +97,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void topicsThatReadOtherTablesShareASource() throws IOException {
+  void topicsThatReadDifferentTablesMayShareASourceName() throws IOException {
     produce("orders", "shop.orders");
     produce("refunds", "shop.refunds AS orders");
     produce("archive", "shop.orders_2025");
@@ -107,7 +107,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aRenamedTopicIsStoppedHoweverItsQueryNamesTheTable() throws IOException {
+  void aRenamedTopicIsDetectedHoweverItsQuerySpellsTheTableName() throws IOException {
     produce("orders", "shop.orders");
     produce("refunds", "shop.refunds");
 
@@ -130,7 +130,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aSecondTopicWaitsUntilTheTablesOfAnEarlierVersionsTopicAreKnown() throws IOException {
+  void aSecondTopicCannotStartUntilTheTablesOfAnExistingTopicHaveBeenRecorded() throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute("TRUNCATE produce_table");
     assertThatThrownBy(() -> produce("refunds", "shop.refunds"))
@@ -143,7 +143,8 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void theAdviceForARenameHasEachTopicsLastRowAndNotTheEndOfABackfill() throws IOException {
+  void theErrorForARenameSuggestsStartingAfterTheNewestRowInsteadOfTheEndOfABackfill()
+      throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute(
         """

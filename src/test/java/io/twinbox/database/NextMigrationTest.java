@@ -37,7 +37,7 @@ class NextMigrationTest {
   }
 
   @Test
-  void theMigrationHasWhatHasChangedInAnOrderThatWorks() throws Exception {
+  void theMigrationContainsOnlyChangedFunctionsInDependencyOrder() throws Exception {
     String described = function("tax", "2").replaceFirst("\n", "\n-- The state's\n-- share.\n");
     write("functions/all.sql", function("price", "1 + tax()") + described + UNTOUCHED);
 
@@ -54,7 +54,7 @@ class NextMigrationTest {
   }
 
   @Test
-  void aSecondRunReplacesOnlyTheGeneratedPart() throws Exception {
+  void regeneratingAMigrationKeepsItsHandwrittenPart() throws Exception {
     Path migration = write("schema/V10__rates.sql", "CREATE TABLE rate (low int, high int);");
     write("functions/all.sql", function("price", "(SELECT low FROM rate)") + UNTOUCHED);
     NextMigration.write(sql, "rates");
@@ -70,7 +70,7 @@ class NextMigrationTest {
   }
 
   @Test
-  void aSecondRunThatFailsKeepsTheMigration() throws Exception {
+  void aFailedRegenerationKeepsTheExistingMigration() throws Exception {
     write("functions/all.sql", function("price", "2") + UNTOUCHED);
     NextMigration.write(sql, "prices");
 
@@ -98,13 +98,13 @@ class NextMigrationTest {
   private void git(String... arguments) throws Exception {
     ProcessBuilder git = new ProcessBuilder("git").directory(sql.toFile());
     git.command().addAll(List.of(arguments));
-    // In a hook, these would lead to the real repository.
+    // In a Git hook, the GIT_ variables would point to the real repository, so remove them.
     git.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
     assertThat(git.start().waitFor()).isZero();
   }
 
   @Test
-  void aMistakeIsNamedAndWritesNoMigration() throws IOException {
+  void aMistakeInAFunctionFileIsReportedAndNoMigrationIsWritten() throws IOException {
     assertRefused(PRICE, "untouched()");
     assertRefused(PRICE + PRICE + UNTOUCHED, "is defined twice");
     assertRefused(function("price", "typo()") + UNTOUCHED, "typo() does not exist");

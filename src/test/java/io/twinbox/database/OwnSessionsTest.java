@@ -39,7 +39,7 @@ class OwnSessionsTest extends TwinboxTest {
   }
 
   @Test
-  void noTwoConnectionsGiveAStatementTheSameName() throws SQLException {
+  void preparedStatementNamesAreUniqueAcrossConnections() throws SQLException {
     assertThat(statementNamesOfANewConnection())
         .isNotEmpty()
         .doesNotContainAnyElementsOf(statementNamesOfANewConnection());
@@ -47,7 +47,7 @@ class OwnSessionsTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aCommitNeverRunsAnotherConnectionsRollback() throws Exception {
+  void behindPgBouncerACommitNeverExecutesAnotherConnectionsPreparedRollback() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
         Connection committing = ownSessions(pooler.url()).getConnection();
         Connection rollingBack = ownSessions(pooler.url()).getConnection()) {
@@ -56,11 +56,11 @@ class OwnSessionsTest extends TwinboxTest {
       pooler.reload("transaction");
       on(committing).execute("SELECT 1");
       on(rollingBack).execute("SELECT 1");
-      // Each is the first statement that its connection prepares.
+      // COMMIT and ROLLBACK are each prepared first, so by default they would get the same name.
       committing.commit();
       rollingBack.rollback();
 
-      // PgBouncer hands out the session that was given back last.
+      // PgBouncer reuses the last released session, which is the one that has prepared ROLLBACK.
       Throwable failure =
           catchThrowable(
               () -> {
@@ -68,7 +68,7 @@ class OwnSessionsTest extends TwinboxTest {
                 committing.commit();
               });
 
-      // From 1.21 on, PgBouncer can prepare the statement in the other session.
+      // PgBouncer 1.21 and later can prepare COMMIT again in a new session, so it may succeed.
       assertThat(effects()).as("what is committed").hasSize(failure == null ? 1 : 0);
       if (failure != null) {
         assertThat(failure).matches(SqlState::isTransient, "uses up no attempt");
@@ -78,17 +78,17 @@ class OwnSessionsTest extends TwinboxTest {
   }
 
   @Test
-  void aHandlersOwnMissingStatementCountsAgainstItsMessage() {
+  void aMissingPreparedStatementInAHandlersOwnSqlIsNotATransientError() {
     assertThatThrownBy(() -> jdbc.execute("EXECUTE book")).matches(e -> !SqlState.isTransient(e));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"server_round_robin = 0", "server_round_robin = 1"})
   @Tag("slow")
-  void transactionModeIsRefusedInWhateverOrderSessionsAreHandedOut(String order) throws Exception {
+  void pgBouncerInTransactionModeIsRejectedWithAndWithoutRoundRobin(String order) throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", order)) {
       DataSource database = ownSessions(pooler.url());
-      // Leaves two sessions in the pooler.
+      // Connect once, which leaves two idle server sessions in PgBouncer.
       database.getConnection().close();
       pooler.reload("transaction");
 
@@ -98,7 +98,7 @@ class OwnSessionsTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void sessionModeNeedsNoSpareSession() throws Exception {
+  void pgBouncerInSessionModeIsAcceptedWithOnlyOneServerConnection() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", "max_db_connections = 1");
         Connection only = ownSessions(pooler.url()).getConnection()) {
       assertThat(only.isValid(10)).isTrue();

@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("slow")
 class PatientSocketFactoryTest extends TwinboxTest {
 
-  /** Also the time in which a probe must be answered, so it has to outlast a stall. */
+  /** The interval and timeout of liveness probes, long enough to outlast a stalled machine. */
   private static final int SECONDS = 5;
 
   private static String patience(int seconds) {
@@ -34,14 +34,14 @@ class PatientSocketFactoryTest extends TwinboxTest {
   }
 
   @Test
-  void aLongStatementGoesOnWhileTheServerIsThere() {
+  void aLongStatementContinuesWhileTheServerIsReachable() {
     JdbcTemplate patient = new JdbcTemplate(dataSource(databaseUrl + patience(SECONDS)));
     assertThat(patient.queryForObject("SELECT 1 FROM pg_sleep(?)", int.class, SECONDS + 1))
         .isEqualTo(1);
   }
 
   @Test
-  void theLimitOfThePoolsOwnTestIsKept() throws Exception {
+  void anExplicitNetworkTimeoutStillApplies() throws Exception {
     try (Connection connection = dataSource(databaseUrl + patience(SECONDS)).getConnection()) {
       connection.setNetworkTimeout(Runnable::run, 100);
       assertThatThrownBy(() -> connection.createStatement().execute("SELECT pg_sleep(10)"))
@@ -49,7 +49,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
     }
   }
 
-  /** As one whose host is gone or frozen: no connection is closed, and none is answered. */
+  /** Simulates a dead or frozen host: connections stay open, but the server never responds. */
   @Test
   void aServerThatVanishesDuringAStatementIsNoticed() throws Exception {
     AtomicBoolean vanished = new AtomicBoolean();
@@ -62,7 +62,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
                 relayBothWays(accept(relay), server, vanished);
                 Socket probe = accept(relay);
                 new Thread(() -> relay(probedServer, probe, vanished)).start();
-                // Ends when the probe has its answer.
+                // This relay returns once the probe connection has received its response.
                 relay(probe, probedServer, vanished);
                 probed.countDown();
               })
@@ -78,7 +78,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
   }
 
   @Test
-  void aLongStatementGoesOnBehindAProxyThatAnswersNoProbe() throws Exception {
+  void aLongStatementContinuesBehindAProxyThatIgnoresLivenessProbes() throws Exception {
     try (ServerSocket relay = new ServerSocket(0);
         Socket server = server()) {
       new Thread(() -> relayBothWays(accept(relay), server, new AtomicBoolean())).start();
@@ -124,7 +124,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
         length = from.getInputStream().read(bytes);
       }
     } catch (IOException e) {
-      // The test is over.
+      // The sockets are closed when the test ends, so this exception is expected.
     }
   }
 }

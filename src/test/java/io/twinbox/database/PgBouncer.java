@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
-/** A real PgBouncer in front of a test's database: Debian's, or {@code -Dpgbouncer=PROGRAM}. */
+/** Runs PgBouncer in front of a test database. {@code -Dpgbouncer} overrides Debian's binary. */
 final class PgBouncer implements AutoCloseable {
 
   private static final String PROGRAM = System.getProperty("pgbouncer", "/usr/sbin/pgbouncer");
@@ -41,13 +41,13 @@ final class PgBouncer implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:" + port + database.getPath();
   }
 
-  /** Ends all connections. */
+  /** Restarts PgBouncer in the given pool mode, which closes all connections. */
   void restart(String mode) throws IOException {
     process.destroyForcibly().onExit().join();
     start(mode);
   }
 
-  /** Changes the mode of the connections that are open. */
+  /** Changes the pool mode while the connections stay open. */
   void reload(String mode) throws IOException {
     configure(mode);
     int earlier = linesWith("SIGHUP");
@@ -89,7 +89,7 @@ final class PgBouncer implements AutoCloseable {
                 port,
                 folder.resolve("users"),
                 mode,
-                // PgBouncer does not run as root.
+                // PgBouncer refuses to run as root, so switch to the user nobody.
                 System.getProperty("user.name").equals("root") ? "user = nobody" : "",
                 moreSettings));
   }

@@ -14,7 +14,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 class PoolSettingsTest {
 
   @Test
-  void settingsThatBeginWithConnectionCanBeEnvironmentVariables() {
+  void hikariConnectionSettingsCanBeSetByEnvironmentVariables() {
     TestPropertyValues variables =
         TestPropertyValues.of(
             "SPRING_DATASOURCE_URL=" + TwinboxTest.createDatabase(),

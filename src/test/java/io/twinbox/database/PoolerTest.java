@@ -26,7 +26,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** All route sets behind a real PgBouncer, whose mode changes under load. */
+/** Runs Twinbox behind a real PgBouncer, whose pool mode changes under load. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class PoolerTest extends TwinboxTest {
@@ -52,7 +52,7 @@ class PoolerTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"run", "wait", "only"})
-  void aProcessDoesNotStartInTransactionMode(String migrations, CapturedOutput log)
+  void aProcessDoesNotStartBehindPgBouncerInTransactionMode(String migrations, CapturedOutput log)
       throws IOException {
     pooler = new PgBouncer(databaseUrl, "transaction");
 
@@ -69,13 +69,14 @@ class PoolerTest extends TwinboxTest {
   }
 
   @Test
-  void nothingIsLostWhenTheModeChangesByARestartOrAReload(CapturedOutput log) throws IOException {
+  void noEventIsLostWhenThePoolModeChangesByARestartOrAReload(CapturedOutput log)
+      throws IOException {
     switchBackAndForth(2, log);
   }
 
   @Test
   @Tag("long")
-  void nothingIsLostWhenTheModeChangesTenTimes(CapturedOutput log) throws IOException {
+  void noEventIsLostWhenThePoolModeChangesTenTimes(CapturedOutput log) throws IOException {
     switchBackAndForth(10, log);
   }
 
@@ -98,7 +99,7 @@ class PoolerTest extends TwinboxTest {
     sent.sort(null);
     assertThat(effects().stream().sorted()).isEqualTo(sent);
     assertThat(count("charge")).isEqualTo(sent.size());
-    // The provider charges once for each key.
+    // The provider charges once for each idempotency key, so count the distinct keys.
     assertThat(provider.requests().stream().map(LocalProvider.Request::key).distinct())
         .hasSameSizeAs(sent);
     assertThat(log.getAll()).doesNotContain("to apply the message with key");
@@ -172,7 +173,7 @@ class PoolerTest extends TwinboxTest {
         .allMatch(pod -> pod.getBean(SessionCheck.class).health().getStatus().equals(status));
   }
 
-  /** The load: events from a service, and a row in BigQuery. */
+  /** Generates load: emits ten events into the outbox, and adds one row to BigQuery. */
   private boolean send() {
     sent.addAll(
         jdbc
@@ -195,7 +196,7 @@ class PoolerTest extends TwinboxTest {
     eventually().until(() -> send() && count("effect") >= effects);
   }
 
-  /** Work that had begun may still end. After that, new events stay in the outbox. */
+  /** Asserts that, once the work in flight has ended, new events stay in the outbox. */
   private void assertNothingMoves() {
     List<List<Long>> looks = new ArrayList<>(List.of(progress()));
     eventually()

@@ -26,7 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.FileSystemUtils;
 
-/** Replaces a server of its own with copies of its data directory, while a consumer runs. */
+/** Tests restores and failovers by starting PostgreSQL from copies of its data directory. */
 @Tag("slow")
 class RecoveryTest extends TwinboxTest {
 
@@ -62,7 +62,7 @@ class RecoveryTest extends TwinboxTest {
   }
 
   @Test
-  void aRestartAFailoverThatLosesNothingAndANightWithoutPodsAreNotHeld() throws IOException {
+  void restartsAndALosslessFailoverDoNotPutTheDatabaseOnHold() throws IOException {
     stopServer();
     startServer("primary");
     apply("2");
@@ -81,7 +81,7 @@ class RecoveryTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aSnapshotOrAStandbyThatLacksAnEventIsHeldAlsoForLaterPods(boolean isStandby)
+  void aSnapshotOrStandbyThatLacksAnEventIsPutOnHoldEvenAcrossPodRestarts(boolean isStandby)
       throws IOException {
     copy("copy");
     startServer("primary");
@@ -103,7 +103,7 @@ class RecoveryTest extends TwinboxTest {
   }
 
   @Test
-  void aRecoveryToAPointInTimeIsHeldForNewPods() throws IOException {
+  void aNewPodPutsTheDatabaseOnHoldAfterAPointInTimeRecovery() throws IOException {
     stop(pod);
     copy("recovery");
     startServer("primary");
@@ -132,7 +132,7 @@ class RecoveryTest extends TwinboxTest {
 
   private void assertHeld(String cause) {
     eventually().until(() -> count("twinbox_hold") == 1);
-    // By its second heartbeat, the pod has had time for the messages that wait.
+    // Wait for another heartbeat, so that the pod has had time to apply messages by mistake.
     String later = jdbc.queryForObject("SELECT CAST(now() AS text)", String.class);
     eventually().until(() -> count("twinbox_process WHERE seen_at > '%s'".formatted(later)) > 0);
     assertThat(
@@ -179,11 +179,10 @@ class RecoveryTest extends TwinboxTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    // After five seconds, close() returns even if the server is still shutting down.
+    // Wait for the server to exit, because close() gives up waiting after five seconds.
     eventually().until(() -> Files.notExists(pidFile));
   }
 
-  /** Stops the server, and copies its data directory. */
   private void copy(String directory) throws IOException {
     stopServer();
     FileSystemUtils.copyRecursively(folder.resolve("primary"), folder.resolve(directory));

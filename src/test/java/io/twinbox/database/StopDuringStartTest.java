@@ -15,7 +15,6 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A process exits on SIGTERM, whatever its start is waiting for. */
 @Tag("long")
 class StopDuringStartTest extends TwinboxTest {
 

@@ -44,7 +44,7 @@ class TicksTest {
   }
 
   @Test
-  void onlyTheDefaultScheduleRunsAtItsFirstStart() throws Exception {
+  void onlyTheDefaultScheduleRunsImmediatelyOnFirstStartup() throws Exception {
     assertThat(runs("8 5 29 2 * UTC")).isFalse();
     assertThat(runs("on-demand")).isFalse();
     assertThat(runs("")).isTrue();
@@ -52,7 +52,7 @@ class TicksTest {
   }
 
   @Test
-  void missedTicksAreMadeUpOnceByOneProcess() throws Exception {
+  void missedScheduledRunsCauseOneCatchUpRunInOneProcess() throws Exception {
     AtomicBoolean otherRan = new AtomicBoolean(true);
     process(RARELY)
         .runIfDue(
@@ -66,7 +66,7 @@ class TicksTest {
   }
 
   @Test
-  void aTickHasThreeAttempts() {
+  void aFailingScheduledRunIsAttemptedThreeTimes() {
     assertThat(failsAfter("0 s")).isTrue();
     assertThat(failsAfter("61 s")).isTrue();
     assertThat(failsAfter("30 min")).isFalse();
@@ -79,7 +79,7 @@ class TicksTest {
   }
 
   @Test
-  void aScheduleThatComesBackDoesNotMakeUpItsOldTicks() throws Exception {
+  void aScheduleThatIsEnabledAgainDoesNotCatchUpOnMissedRuns() throws Exception {
     set("seen_at = now() - interval '11 min'");
     process("on-demand").report();
 
@@ -88,7 +88,7 @@ class TicksTest {
 
   @Test
   @Tag("slow")
-  void aLongRunKeepsItsLease() throws Exception {
+  void aLongRunRenewsItsLease() throws Exception {
     process(RARELY)
         .runIfDue(
             () -> {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The outbox, while other transactions use it. */
 class ConcurrentOutboxTest extends TwinboxTest {
 
   private Connection begin() throws SQLException {
@@ -44,7 +43,7 @@ class ConcurrentOutboxTest extends TwinboxTest {
   }
 
   @Test
-  void noEventIsQueuedWithoutItsPayload() throws SQLException {
+  void deletingPayloadsNeverLeavesAnUnpublishedEventWithoutItsPayload() throws SQLException {
     put("x");
     assertThatThrownBy(() -> jdbc.execute("DELETE FROM pubsub_outbox"))
         .hasMessageContaining("still queued");

@@ -14,7 +14,7 @@ class ScheduledUnderFireTest extends OutboxTestBase {
   private static final int EVENTS = 100_000;
 
   @Test
-  void eventsThatAreDueAtOnceTakeEffectOnceWhileTwoDispatchersAreKilledInTurn() {
+  void eventsScheduledForTheSameTimeAreAppliedOnceWhileDispatchersAreKilledRepeatedly() {
     start("consume");
     TwinboxProcess[] dispatchers = {dispatcher("first"), dispatcher("second")};
     try {

@@ -29,7 +29,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What a handler gets in place of Camel's defaults. An upgrade of Camel could undo it. */
+/** Tests Twinbox's overrides of Camel's defaults, which an upgrade of Camel could undo. */
 class CamelDefaultsTest {
 
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
@@ -74,7 +74,7 @@ class CamelDefaultsTest {
   }
 
   @Test
-  void aHandlerDoesNotStartWithCamelsOwnSimpleLanguage() {
+  void aHandlerDoesNotStartUnlessTwinboxHasReplacedCamelsSimpleLanguage() {
     CamelContext plain = new DefaultCamelContext();
     plain.getRegistry().bind("simple", new SimpleLanguage());
     assertThatThrownBy(() -> new ConsumerFolder(plain, topicDir))
@@ -82,14 +82,14 @@ class CamelDefaultsTest {
   }
 
   @Test
-  void aMulticastStopsAtAFailedPart() throws Exception {
+  void aMulticastFailsIfOneOfItsBranchesFails() throws Exception {
     Exchange exchange =
         run("- multicast: {%s, steps: [{to: 'direct:fail'}, {to: 'log:b'}]}".formatted(AGGREGATE));
     assertThat(exchange.getException()).hasRootCauseMessage("failed");
   }
 
   @Test
-  void anEnrichDoesNotAggregateAFailure() throws Exception {
+  void aFailedEnrichFailsTheHandlerDespiteAggregateOnException() throws Exception {
     Exchange exchange =
         run(
             "- enrich: {%s, aggregateOnException: true, constant: 'direct:fail'}"
@@ -105,7 +105,7 @@ class CamelDefaultsTest {
   }
 
   @Test
-  void aStreamOfRowsHasTheMessagesOwnChanges() throws Exception {
+  void aStreamedQuerySeesTheHandlersUncommittedChanges() throws Exception {
     Exchange exchange =
         run(
             """
@@ -118,13 +118,13 @@ class CamelDefaultsTest {
   }
 
   @Test
-  void onlyACallEscapesHtml() throws Exception {
+  void aHandlerDoesNotEscapeValuesInHtml() throws Exception {
     Exchange exchange = run("- setBody: {constant: a<br>b}\n- setBody: {simple: '<p>${body}</p>'}");
     assertThat(exchange.getMessage().getBody()).isEqualTo("<p>a<br>b</p>");
   }
 
   @Test
-  void aVariableOfTheEnvironmentDoesNotOverrideASetting() throws Exception {
+  void anEnvironmentVariableDoesNotOverrideAPropertyOfTheSameName() throws Exception {
     camel.getPropertiesComponent().addInitialProperty("path", "setting");
     Exchange exchange = run("- setBody: {constant: '{{path}}'}");
     assertThat(exchange.getMessage().getBody()).isEqualTo("setting");
@@ -155,7 +155,6 @@ class CamelDefaultsTest {
     }
   }
 
-  /** Stands for one of Camel's data formats. */
   public static final class Added extends ServiceSupport implements DataFormat {
     @Override
     public Object unmarshal(Exchange exchange, InputStream in) throws Exception {

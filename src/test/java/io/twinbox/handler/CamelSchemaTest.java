@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** An editor that knows Camel's YAML schema finds no fault in what users copy from us. */
+/** Validates the routes that users copy from us against Camel's YAML schema, as editors do. */
 @Tag("slow")
 class CamelSchemaTest {
 

@@ -59,8 +59,8 @@ class CheckedUpdatesTest {
           false | noop=true             | DELETE FROM t WHERE id = 2; UPDATE t SET n = 1; UPDATE t SET n = 2 RETURNING n
           false | noop=true             | WITH a AS (UPDATE t SET n = 1 WHERE id = 2) SELECT n FROM t WHERE id = 2 FOR UPDATE
           """)
-  void anUpdateHasToChangeARow(boolean fails, String option, String sql, @TempDir Path dir)
-      throws IOException {
+  void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
+      boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
     Path file = Files.writeString(dir.resolve("change.sql"), sql);
     Files.writeString(
         dir.resolve("handle.camel.yaml"),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Routes in files besides handle.camel.yaml and call.camel.yaml. */
+/** Tests routes that are in files other than handle.camel.yaml and call.camel.yaml. */
 class FurtherRoutesTest extends TwinboxTest {
 
   private static final String INSERT = "to: \"sql:INSERT INTO effect VALUES ('%s')\"";
@@ -62,7 +62,8 @@ class FurtherRoutesTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aFurtherRouteIsInTheMessagesTransactionAndAnUnreachedOneDoesNotRun() throws IOException {
+  void aRouteInAnotherFileJoinsTheHandlersTransactionAndAnUnusedRouteDoesNotRun()
+      throws IOException {
     file("handle", "to: 'direct:store', validate: {simple: \"${bodyAs(String)} != 'bad'\"}");
     file("store", "enrich: {constant: 'direct:insert'}");
     topicFile(
@@ -82,7 +83,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void aFurtherRouteIsGuardedAsPartOfWhatReachesIt() throws Exception {
+  void aRouteInAnotherFileMustFollowTheRulesOfTheHandlerOrCallThatUsesIt() throws Exception {
     file("handle", "to: 'direct:store'");
     file("call", "to: 'direct:send'");
     file("store", INSERT.formatted("a"));
@@ -114,7 +115,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void whatNothingReachesIsAWarning() throws Exception {
+  void checkWarnsAboutUnusedRoutesAndRouteFiles() throws Exception {
     file("handle", "to: 'direct:used'");
     topicFile("broken.camel.yaml", "- from: {uri: 'direct:b', steps: [tto: a]}");
     topicFile(
@@ -141,7 +142,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void aRouteThatIsMissingMakesTheMistakesOfFurtherFilesCount() throws Exception {
+  void errorsInUnusedRouteFilesFailTheCheckIfARequiredRouteIsMissing() throws Exception {
     file("handle", "to: 'direct:store'");
     file("store", "tto: a");
     topicFile("templated.camel.yaml", "- templatedRoute: {routeTemplateRef: store}");
@@ -153,7 +154,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void twoRoutesCannotHaveOneStartOrOneId() throws Exception {
+  void twoRoutesCannotHaveTheSameFromUriOrTheSameId() throws Exception {
     String route = "- route: {id: same, from: {uri: 'direct:%s', steps: [%s]}}";
     topicFile("handle.camel.yaml", route.formatted("handle", "to: 'direct:store'"));
     topicFile("a.camel.yaml", route.formatted("store", "log: a"));
@@ -165,7 +166,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void whatTheRoutesUseMustBeDeployed() throws Exception {
+  void checkReportsFilesThatRoutesUseButKustomizationYamlOmits() throws Exception {
     file("handle", "to: 'direct:store'");
     file("store", "setBody: {constant: 'resource:file:{{twinbox.topic-dir}}/my text.txt'}");
     file("unused", "log: a");
@@ -195,7 +196,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void routesAndSqlStepsWithoutAnIdGetAReadableOneUnlessAKeyMayDependOnIt() throws Exception {
+  void routesAndSqlStepsGetReadableDefaultIdsUnlessAnIdempotencyKeyMayUseTheId() throws Exception {
     String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
     file("handle", "to: %s, to: 'direct:apply'".formatted(post));
     file(

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** A project with the jars of docs/add-jars.md, and with src/test/resources/project-jar. */
+/** Tests a project's own jars, built from docs/add-jars.md and the resource project-jar. */
 @Tag("slow")
 class JarsTest extends TwinboxTest {
 
@@ -86,7 +86,7 @@ class JarsTest extends TwinboxTest {
     return TopicTests.run(topicDir, dataSource(createDatabase()), Map.of()).get(0).mistakes();
   }
 
-  /** Returns the items that are in stock when these messages have been applied or stored. */
+  /** Lets the consumer process the payloads, and returns the items in the table stock. */
   private List<String> consume(String... payloads) {
     jdbc.execute(STOCK);
     createTopicAndSubscription();
@@ -99,7 +99,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aBeanThatWritesAndThenFailsLeavesNothingInATestAndInProduction() throws Exception {
+  void aBeanFromAJarCanWriteAndItsWritesAreRolledBackIfItFails() throws Exception {
     topicFile("handle.camel.yaml", blocks("yaml").get(0));
 
     assertThat(check()).isEmpty();
@@ -115,7 +115,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void onlyTwinboxEndsTheTransactionHoweverABeanFindsTheDatabase() throws Exception {
+  void aBeanCannotEndTheHandlersTransactionHoweverItGetsItsConnection() throws Exception {
     handle("bean: {beanType: com.example.Jdbc, method: write}");
 
     assertThat(
@@ -134,7 +134,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aBeanOfACallOnlyReads() throws Exception {
+  void aBeanInACallRouteCannotWriteToTheDatabase() throws Exception {
     handle("log: handled");
     topicFile(
         "call.camel.yaml",
@@ -145,7 +145,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aHandlerInJavaRunsAndIsGuarded() throws Exception {
+  void aHandlerWrittenInJavaRunsAndIsCheckedForUnsafeSteps() throws Exception {
     topicFile("handle.camel.yaml", blocks("yaml").get(1));
     assertThat(check()).isEmpty();
     assertThat(
@@ -162,7 +162,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallInJavaEscapesItsValuesLikeOneInYaml() throws Exception {
+  void aCallRouteWrittenInJavaEscapesValuesLikeAYamlRoute() throws Exception {
     handle("log: handled");
     topicFile("call.camel.yaml", "- beans: [{name: call, type: com.example.Call}]");
 
@@ -173,7 +173,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aComponentIsAcceptedOnlyIfItTransforms() throws Exception {
+  void aComponentFromAJarIsAllowedInAHandlerOnlyIfItMerelyTransformsData() throws Exception {
     handle("to: 'shout:loud', to: 'sql:INSERT INTO stock (item) VALUES (:#${body})'");
     assertThat(mistakesOfTest("events: [payload: pen], expect: {stock: [item: PEN]}")).isEmpty();
     assertThat(consume("pen")).containsExactly("PEN");
@@ -183,7 +183,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void aLanguageCanComeFromAJar() throws Exception {
+  void aHandlerCanUseAnExpressionLanguageFromAJar() throws Exception {
     handle(
         "setBody: {language: {language: reverse, expression: nep}},"
             + " to: 'sql:INSERT INTO stock (item) VALUES (:#${body})'");
@@ -193,7 +193,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void whatIsMissingIsNamed() throws Exception {
+  void checkNamesMissingJarsMissingClassesAndJarsForAnotherCamelVersion() throws Exception {
     handle(
         "unmarshal: {gzipDeflater: {}}, setBody: {jsonpath: $.a}, to: 'mustache:a', bean: {beanType: com.example.Gone}");
     assertThat(check())

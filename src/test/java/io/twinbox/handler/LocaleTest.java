@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LocaleTest extends TwinboxTest {
 
-  /** The build runs tests with ASCII as the JVM's encoding. */
+  /** This test relies on the build, which sets the JVM's default encoding to ASCII. */
   @Test
   void aTopicsFilesAreReadAsUtf8InEveryLocale() throws Exception {
     createTopicAndSubscription();

@@ -26,7 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A message commits at the end of {@code transacted}, and leaves nothing in its session. */
+/** Tests that a message commits in one transaction, and leaves no state in its SQL session. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OneTransactionTest extends TwinboxTest {
 
@@ -52,7 +52,7 @@ class OneTransactionTest extends TwinboxTest {
 
   private ApplicationContext twinbox;
 
-  /** What other sessions saw when the handler returned to the route apply. */
+  /** The number of rows that other sessions saw in the table effect when the handler returned. */
   private long effectsAfterHandler;
 
   @Override
@@ -174,7 +174,7 @@ class OneTransactionTest extends TwinboxTest {
     handle(
         "{to: \"sql:INSERT INTO effect VALUES (current_setting('TimeZone') || left(set_config('TimeZone', 'Antarctica/Troll', false), 0))\"}");
 
-    // More messages than the pool has connections.
+    // Apply more messages than the pool has connections, so that a connection is reused.
     for (int i = 0; i < 13; i++) {
       assertThat(apply()).isNull();
     }
@@ -182,7 +182,7 @@ class OneTransactionTest extends TwinboxTest {
   }
 
   @Test
-  void aStepAfterTheHandlerRollsItBackIfItFails() throws Exception {
+  void aFailingStepAfterTheHandlerRollsBackTheHandlersChanges() throws Exception {
     handle("POST");
     String route =
         new ClassPathResource("routes/consume/apply.camel.yaml").getContentAsString(UTF_8);
@@ -206,9 +206,10 @@ class OneTransactionTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"currval('order_id')", "lastval()"})
-  void aHandlerGetsNoNumberThatItsSessionHasDrawnBefore(String function) throws Exception {
+  void aHandlerCannotReadASequenceValueLeftByAnEarlierUseOfItsConnection(String function)
+      throws Exception {
     handle("{to: \"sql:INSERT INTO effect SELECT %s\"}".formatted(function));
-    // The pool gives a thread the connection that it had last.
+    // The pool gives a thread its previous connection, so the handler gets this same session.
     twinbox.getBean(JdbcTemplate.class).execute("SELECT nextval('order_id')");
 
     assertThat(apply()).contains("is not yet defined in this session");
@@ -230,7 +231,7 @@ class OneTransactionTest extends TwinboxTest {
     handle("{to: 'sql:INSERT INTO cannot_reset VALUES (pg_backend_pid())'}, POST");
 
     assertThat(apply()).contains("division by zero");
-    // So its retry is a duplicate.
+    // The message was committed despite the error, so its retry will be skipped as a duplicate.
     assertThat(count("transactional_inbox")).isOne();
     assertThat(count("cannot_reset")).isOne();
     eventually().until(() -> count("pg_stat_activity JOIN cannot_reset USING (pid)") == 0);
@@ -252,7 +253,7 @@ class OneTransactionTest extends TwinboxTest {
         .isEmpty();
   }
 
-  /** Returns why a new message failed, or null. */
+  /** Applies a new message, and returns the error, or null if the message was applied. */
   private String apply() {
     Exchange exchange =
         twinbox

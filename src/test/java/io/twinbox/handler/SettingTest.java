@@ -19,7 +19,7 @@ import org.springframework.mock.env.MockEnvironment;
 class SettingTest {
 
   @Test
-  void aMissingSecretStopsTheStartAndNotTheMessages() {
+  void aMissingSecretIsReportedAtStartup() {
     MockEnvironment environment =
         new MockEnvironment().withProperty("provider.url", "https://a.example");
     ConsumerFolder folder =
@@ -38,7 +38,7 @@ class SettingTest {
   }
 
   @Test
-  void defaultsAndCommentsNeedNoSetting() {
+  void placeholdersWithDefaultsOrInCommentsAreNotRequiredSettings() {
     String text = "# {{a}}\n{{b:1}} {{?c}} {{env:D}} ${properties:e:2}\n  # ${properties:f}";
     assertThat(Setting.in(Path.of("call.camel.yaml"), text)).isEmpty();
   }

@@ -40,7 +40,7 @@ class StatementFitTest extends TwinboxTest {
   }
 
   @Test
-  void aStatementThatFailsForEveryMessageIsNamed() throws SQLException {
+  void aStatementThatWouldFailForEveryMessageIsReported() throws SQLException {
     assertThat(misfits("-- Pays.\nINSERT INTO payuot VALUES (:#id)"))
         .startsWith("store.sql:2: relation \"payuot\" does not exist");
     assertThat(misfits("INSERT INTO payout (name) VALUES (:#id)")).contains("column \"name\"");
@@ -56,7 +56,8 @@ class StatementFitTest extends TwinboxTest {
   }
 
   @Test
-  void aRoleOrATenantThatTheHandlerSetsIsNoMissingRight() throws SQLException {
+  void noPermissionErrorIsReportedIfAccessDependsOnARoleOrTenantThatTheHandlerSets()
+      throws SQLException {
     jdbc.execute(
 """
 CREATE FUNCTION tenant() RETURNS text STABLE LANGUAGE plpgsql AS $$ BEGIN RAISE insufficient_privilege; END $$;
@@ -70,7 +71,7 @@ ALTER POLICY own ON identified USING (id = tenant())
   }
 
   @Test
-  void aProcedureThatTheUserMayNotRunIsNamed() throws SQLException {
+  void aProcedureWithoutExecutePermissionIsReported() throws SQLException {
     jdbc.execute("REVOKE EXECUTE ON PROCEDURE pay FROM PUBLIC");
 
     for (String call : List.of("CALL pay(:#id)", "-- Pays.\ncall PUBLIC.\"pay\" (:#id)")) {
@@ -79,7 +80,8 @@ ALTER POLICY own ON identified USING (id = tenant())
   }
 
   @Test
-  void whatCannotBeJudgedWithoutAMessagePassesAndDoesNotRun() throws SQLException {
+  void statementsThatCanOnlyBeVerifiedAtRuntimePassTheCheckWithoutBeingExecuted()
+      throws SQLException {
     assertThat(
             misfits(
                 "INSERT INTO payout VALUES (:#id, :#total)",

@@ -56,7 +56,7 @@ class BillingQueryTest extends ProduceFixture {
   }
 
   @Test
-  void aBackfillInStepsIssuesTheSameInvoices() {
+  void aBackfillInStepsIssuesTheSameInvoicesAsARegularRun() {
     List<String> invoices = queued();
     jdbc.execute("TRUNCATE pubsub_outbox, pubsub_outbox_queue");
 

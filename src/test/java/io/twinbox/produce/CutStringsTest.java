@@ -16,7 +16,7 @@ class CutStringsTest {
   private static final List<String> CHARACTERS = List.of("a", "u", "\"", "\\", "\u0001", "ü", "€");
 
   @Test
-  void aStringIsWholeOrCutBetweenCharactersAfterTheLimit() throws IOException {
+  void stringsAboveTheByteLimitAreTruncatedAtACharacterBoundary() throws IOException {
     ObjectMapper json = new ObjectMapper();
     Random random = new Random(1);
     for (int i = 0; i < 500; i++) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command preview, with the rights of the nightly reconcile, and the limit of a run. */
+/** Tests the command preview as the role twinbox_reconcile, and the limit max-events. */
 class PreviewTest extends ProduceFixture {
 
   private static final String AT = "2026-03-01T10:00:00Z";
@@ -80,7 +80,7 @@ class PreviewTest extends ProduceFixture {
 
   @Test
   @Tag("slow")
-  void onRandomTablesItSaysWhatTheFollowingRunDoes() throws IOException {
+  void previewPredictsTheCountsAndSumsOfTheNextRunOnRandomTables() throws IOException {
     Random random = new Random(1);
     query(QUERY.formatted(table) + " ORDER BY updated_at, payload");
     for (int round = 0; round < Integer.getInteger("rounds", 6); round++) {
@@ -127,7 +127,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void sumsAreExactAndTextStaysText(@TempDir Path folder) {
+  void sumsAreExactAndTheCsvEscapesTextThatLooksLikeAFormulaOrANumber(@TempDir Path folder) {
     json(
         event(
             "007",
@@ -161,7 +161,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aRangeIsReadInStepsAndItsCostCountsOnlyAgainstOtherPreviews() throws IOException {
+  void aTimeRangeIsPreviewedInStepsAndItsCostLimitsOnlyOtherPreviews() throws IOException {
     rows(180);
     row("key-0", "0", "2026-03-01T10:01:00Z");
     set("twinbox.produce.max-bytes-billed-per-day", 2 * BILLED);
@@ -178,7 +178,7 @@ ORDER BY currency
   }
 
   @Test
-  void aRunAboveItsLimitQueuesNothingUntilThePrintedRepairAllowsOneRun() {
+  void aRunAboveMaxEventsEmitsNothingUntilTheSuggestedCommandAllowsOneRun() {
     set("twinbox.produce.max-events", 100);
     rows(3);
     query(
@@ -208,7 +208,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void onlyNewEventsCountTowardsTheLimit() {
+  void onlyNewEventsCountTowardsMaxEvents() {
     rows(5);
     run();
     set("twinbox.produce.max-events", 1);
@@ -224,7 +224,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aBackfillStopsAtItsTotalHoweverOftenItIsStarted() {
+  void maxEventsLimitsAWholeBackfillEvenAcrossRestarts() {
     set("twinbox.edition", "0.9");
     set("twinbox.produce.max-events", 5);
     set("twinbox.produce.from", AT);
@@ -245,7 +245,7 @@ ORDER BY currency
     backfill.run();
     assertThat(queued()).hasSize(12);
 
-    // A backfill that was complete counts from zero.
+    // When a completed backfill runs again, its count towards max-events starts at zero.
     set("twinbox.produce.max-events", 1);
     row("late", "late", AT);
     backfill.run();
@@ -256,7 +256,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void anOlderEditionsBackfillHasNoLimitAndLeavesWhatWasAllowedToTheNextRun() {
+  void inAnOlderEditionABackfillIgnoresMaxEventsAndDoesNotUseUpAnOperatorsAllowance() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     twinbox("produce-allow --events=2 --reason=test --yes");
@@ -270,7 +270,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void itFailsForANameThatProduceRefusesAndRecordsNoName() {
+  void previewRejectsARenamedTopicOrSourceAndDoesNotRecordTheNewName() {
     rows(3);
     run();
     long names = count("twinbox_name");
@@ -289,7 +289,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void numbersHaveOneNotationInEveryLocale() {
+  void numbersAreFormattedTheSameInEveryLocale() {
     set("twinbox.produce.max-events", 1);
     rows(1_234);
     Locale original = Locale.getDefault(Locale.Category.FORMAT);
@@ -305,7 +305,8 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aFailedPreviewLeavesTheFileAsItWas(@TempDir Path folder) throws IOException {
+  void aFailedPreviewNeitherCreatesNorOverwritesTheCsvFile(@TempDir Path folder)
+      throws IOException {
     Path csv = Files.writeString(folder.resolve("old.csv"), "earlier");
     query("SELECT nothing");
 
@@ -318,7 +319,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void withoutTemporaryTablesTheErrorNamesThePermission() {
+  void aUserWhoMayNotCreateTemporaryTablesIsToldWhichGrantIsMissing() {
     rows(1);
     String database = jdbc.queryForObject("SELECT quote_ident(current_database())", String.class);
     jdbc.execute("REVOKE TEMPORARY ON DATABASE %s FROM PUBLIC".formatted(database));

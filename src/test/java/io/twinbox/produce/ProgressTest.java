@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ProgressTest {
 
   @Test
-  void onlyAReadThatTakesLongReportsHowFarItHasCome() {
+  void onlyASlowReadReportsItsProgress() {
     List<String> reports = new ArrayList<>();
     Progress slow = new Progress(reports::add, "rows read", Duration.ofNanos(-1));
     slow.add(2_000, 5_000);

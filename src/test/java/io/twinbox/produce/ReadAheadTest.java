@@ -30,7 +30,7 @@ class ReadAheadTest {
     threads.shutdownNow();
   }
 
-  /** Like BigQuery, it ends a response after 10 MB. */
+  /** Returns a page of rows, which ends after 10 MB like a response from BigQuery. */
   private static Page rows(long index, long count, long total, LongToIntFunction size) {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;
@@ -90,7 +90,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void fewBytesAreFetchedAheadAlsoWhenRowsGetLarger() {
+  void prefetchedBytesStayBoundedEvenWhenRowsGetLarger() {
     long[] fetched = {0};
     ReadAhead pages =
         new ReadAhead(
@@ -103,14 +103,14 @@ class ReadAheadTest {
     long returned = 0;
     while (returned < 500_000_000) {
       returned += pages.next().bytes();
-      // That includes the pages that were dropped when the rows got larger.
+      // The bound allows for prefetched pages that were dropped when the rows got larger.
       assertThat(fetched[0] - returned).isLessThan(150_000_000);
     }
     assertThat(pages.next().rows()).hasSize(2);
   }
 
   @Test
-  void rowsThatNeverArriveAreAnError() {
+  void readingFailsIfBigQueryReturnsFewerRowsThanItAnnounced() {
     ReadAhead.Source source = (index, count) -> rows(index, index == 0 ? 7 : 0, 10, i -> 1);
     assertThatThrownBy(() -> indexes(new ReadAhead(source, threads)))
         .hasMessageStartingWith("BigQuery does not return row 8 of 10");

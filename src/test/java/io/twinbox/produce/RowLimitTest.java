@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A LIMIT in a topic's query does not lose rows. */
+/** Tests that a LIMIT in a topic's query cannot silently lose rows. */
 @Tag("slow")
 class RowLimitTest extends ProduceFixture {
 
@@ -50,7 +50,6 @@ class RowLimitTest extends ProduceFixture {
     assertThat(queued()).hasSize(15);
   }
 
-  /** Returns the warnings of a run whose result has three rows. */
   private static List<String> finishWithThreeRows(String from) {
     RowLimit limit =
         new RowLimit(
@@ -74,7 +73,7 @@ class RowLimitTest extends ProduceFixture {
         "FROM d.orders o JOIN (SELECT * FROM d.lists LIMIT 3) l USING (list) WHERE NEW",
         "FROM (SELECT list FROM d.lists LIMIT 3) JOIN d.orders o USING (list) WHERE NEW"
       })
-  void aLimitThatOnlyChoosesAmongTheRowsWarns(String from) {
+  void aLimitInASubqueryThatOnlyFiltersCausesAWarning(String from) {
     assertThat(finishWithThreeRows(from)).singleElement().asString().contains("may hide rows");
   }
 
@@ -87,12 +86,12 @@ class RowLimitTest extends ProduceFixture {
         "FROM d.orders o JOIN (SELECT id FROM d.changes WHERE NEW LIMIT 3) USING (id)",
         "FROM d.orders o WHERE id IN (SELECT order_id FROM d.changes WHERE NEW LIMIT 3)"
       })
-  void aLimitWhoseRowsBecomeTheEventsFailsTheRunThatFillsIt(String from) {
+  void aRunFailsIfItReachesALimitOnTheRowsThatBecomeEvents(String from) {
     assertThatThrownBy(() -> finishWithThreeRows(from)).hasMessageContaining("has cut off");
   }
 
   @Test
-  void aQuietDayWithAsManyRowsAsTheLimitOfAFilterMovesTheWatermark() {
+  void theWatermarkAdvancesIfTheRowCountHappensToEqualTheLimitOfAFilterSubquery() {
     rows(3);
     limit(
         "%s AND 'a' IN (SELECT list FROM UNNEST(['a', 'b', 'c', 'd']) AS list ORDER BY list LIMIT 3)");
@@ -102,7 +101,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aResultThatFitsExactlyIsNotCutOff() {
+  void aResultWithExactlyAsManyRowsAsTheLimitIsAccepted() {
     rows(10);
     limit("%s LIMIT 10");
     run();
@@ -110,7 +109,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void theErrorNamesTheFormOfADeliberateTopNWhichSendsTheSameRowsOnce() {
+  void theErrorSuggestsQualifyForATopNQueryAndTheRewrittenQueryEmitsNoDuplicates() {
     rows(15);
     limit("%s ORDER BY updated_at DESC LIMIT 10");
     assertCut();
@@ -125,7 +124,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aQueryThatIsOrderedByItsWatermarkContinuesInTheNextRun() {
+  void aLimitedQueryThatIsOrderedByItsWatermarkContinuesInTheNextRun() {
     set("twinbox.produce.lookback", "2s");
     rows(15);
     limit("%s ORDER BY updated_at, event_key LIMIT 10");
@@ -136,7 +135,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void anOrderedQueryFailsOnceItsLookbackFillsTheLimit() {
+  void anOrderedQueryFailsIfTheRowsThatItReadsAgainFillTheLimit() {
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");
     run();
@@ -144,7 +143,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aStepOfABackfillThatIsCutOffFailsInAnyOrder() {
+  void aBackfillStepThatIsCutOffByALimitFailsEvenIfOrderedByTheWatermark() {
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");

@@ -21,7 +21,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Each run of produce has an instance and settings of its own, as with a CronJob. */
+/** Tests produce with a new application and new settings for each run, as in a CronJob. */
 @Tag("slow")
 class SeparateRunsTest extends TwinboxTest {
 
@@ -42,7 +42,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aRenamedTopicPublishesNothingUntilItsNameIsAccepted() throws IOException {
+  void aRenamedTopicEmitsNothingUntilAnOperatorAcceptsItsName() throws IOException {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     addRows(5, 7, "2026-03-01T11:00:00Z");
@@ -67,7 +67,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aBackfillSendsNoRowOfAnEarlierSourceAgainButThoseOfASecondSource() {
+  void aBackfillDoesNotEmitRowsAgainUnderANewSourceNameUnlessBothSourcesAreInUse() {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'test')");
@@ -83,7 +83,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aSecondTopicWithTheSameSourceSendsAllItsRows() throws IOException {
+  void aSecondTopicWithTheSameSourceEmitsAllItsRows() throws IOException {
     bigQuery.createTable("shop", "refunds", ProduceFixture.SCHEMA);
     bigQuery.append(
         "shop",
@@ -100,7 +100,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aQueryIsKnownByTheTablesThatItsSettingsName() throws IOException {
+  void renameDetectionResolvesPlaceholdersInTheTableNamesOfAQuery() throws IOException {
     bigQuery.createTable("outlet", "orders", ProduceFixture.SCHEMA);
     addRows(0, 5, "2026-03-01T10:00:00Z");
     topicFile("query.sql", QUERY.replace("shop.", "{{dataset}}."));
@@ -114,7 +114,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void topicsThatAnEarlierVersionHasRunKeepTheirQueryAndSource() {
+  void topicsThatAlreadyRanInAnOlderVersionMayShareAQueryAndASource() {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute(
@@ -126,7 +126,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerGetsNoNewTopicNameWhileThatHasCopiesOfItsEvents() throws IOException {
+  void aConsumerCannotSwitchToATopicThatHasCopiesOfItsEvents() throws IOException {
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders')");
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
@@ -146,7 +146,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerWithItsOwnKeyGetsTheNewTopicNameOncePublishedCopiesAreErased() {
+  void aConsumerWithACustomKeyCanSwitchTopicsOnceCopiesOfItsEventsAreErased() {
     String key = "payload.id,attributes.outbox_id";
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', ?)",
@@ -171,7 +171,7 @@ class SeparateRunsTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void aRunBelowItsLimitWarnsThatALargerOneWouldNeedTemporaryTables(CapturedOutput log)
+  void aMissingPermissionForTemporaryTablesIsAWarningUntilARunExceedsMaxEvents(CapturedOutput log)
       throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
@@ -198,7 +198,7 @@ class SeparateRunsTest extends TwinboxTest {
   @Test
   void produceWorksWithASerializablePool() {
     addRows(0, 1_000, "2026-03-01T10:00:00Z");
-    // Parts of a page that run side by side now overlap.
+    // Slow down inserts, so that any transactions that produce runs in parallel overlap.
     jdbc.execute(
         """
         CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN NULL; END';

@@ -27,13 +27,13 @@ class ClosingStreamsTest {
   }
 
   @Test
-  void streamsOfAnIdleSubscriptionMayCloseNowAndThen() {
+  void occasionalStreamClosuresOnAnIdleSubscriptionAreNotAFailure() {
     close(100, 90);
     assertThat(streams.failure()).isNull();
   }
 
   @Test
-  void streamsThatDeliverMayCloseOften() {
+  void frequentStreamClosuresAreNotAFailureWhileResponsesArrive() {
     for (int i = 0; i < 100; i++) {
       streams.responded();
       close(1, 1);

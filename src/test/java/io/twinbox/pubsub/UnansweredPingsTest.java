@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Google's client pings every 30 seconds, and a test cannot change that. */
+/** This test takes long, because Google's client pings at a fixed interval of 30 seconds. */
 @Tag("long")
 class UnansweredPingsTest {
 
@@ -24,7 +24,7 @@ class UnansweredPingsTest {
   private final AtomicInteger pings = new AtomicInteger();
 
   @Test
-  void theStreamToAnEmulatorThatDoesNotAnswerStaysOpen() throws Exception {
+  void theStreamToAnEmulatorThatIgnoresPingsStaysOpen() throws Exception {
     Server emulator =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .addService(new SilentPubSub())

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
-/** Two pods with {@code repeat-call=0s}, and a service that sends a mail for each request. */
+/** Tests at-most-once calls with two pods and a mail service that does not deduplicate. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AtMostOnceTest extends TwinboxTest {
@@ -133,13 +133,13 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRefusalWithStatus200CanBeSentAgain() {
+  void anOperatorCanResendARequestThatWasRefusedInA200Response() {
     respond(200, "unusable");
     mail("a");
     eventually().until(() -> count("inbox_message WHERE call_state = 'carried out'") == 1);
     respond(200, "sent");
 
-    // It is refused while the handler is being tried again.
+    // The operation call-resend is refused during a retry of the handler, so keep trying.
     eventually()
         .ignoreExceptions()
         .until(
@@ -154,7 +154,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aMailWhoseGatewayAnswers502IsSentOnceDespiteDuplicatesAndReplays() {
+  void aMailThatGetsA502IsSentOnceDespiteDuplicatesAndReplays() {
     respond(502, "");
     mail("first");
     awaitDead(1);
@@ -199,7 +199,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRequestThatHasSucceededIsOnRecordIfTheProcessDiesDuringTheNext() {
+  void aSuccessfulRequestIsRecordedBeforeTheNextRequestInCaseTheProcessDies() {
     List<Long> recorded = new CopyOnWriteArrayList<>();
     service.answerWith(
         request -> {
@@ -252,7 +252,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void theCallOfAProcessThatDiedIsLeftToAnOperator() {
+  void aMessageWhoseProcessDiedDuringTheCallBecomesADeadLetter() {
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key, running) VALUES ('ledger', 'first', ARRAY[now()])");
     mail("first");
@@ -265,7 +265,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRepublishedEventIsLeftToAnOperatorWhateverTheClockSays() {
+  void aRepublishedEventBecomesADeadLetterEvenIfItsTimestampIsInTheFuture() {
     String later = Instant.now().plusSeconds(3_600).toString();
     publish("{}", Map.of("outbox_id", "first", "outbox_created_at", later));
     awaitDead(1);
@@ -280,7 +280,7 @@ class AtMostOnceTest extends TwinboxTest {
     respond(200, "unusable");
     mail("first");
     eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 1") == 1);
-    // Otherwise its retries would go on during the next test.
+    // Use up the message's attempts, so that its retries do not continue into the next test.
     jdbc.update("UPDATE transactional_inbox_dead_letter SET attempts = 10");
     awaitDead(1);
 
@@ -288,7 +288,7 @@ class AtMostOnceTest extends TwinboxTest {
     assertThat(service.requests()).hasSize(1);
   }
 
-  /** Runs the test with other steps in the built-in route attempt. */
+  /** Runs the test with the given steps in place of those in attempt.camel.yaml. */
   private void withAttempt(String steps, Runnable test) throws Exception {
     String shipped =
         Files.readString(Path.of("src/main/resources/routes/consume/attempt.camel.yaml"));
@@ -308,7 +308,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anEditThatPutsTheCallIntoATransactionMakesNoRequest() throws Exception {
+  void noRequestIsSentIfAnEditedRoutePutsTheCallIntoATransaction() throws Exception {
     respond(200, "unusable");
     withAttempt(
         "[{transacted: {steps: [{process: {ref: callBeforeTransaction}}, {to: 'direct:apply'}]}}]",
@@ -323,7 +323,7 @@ class AtMostOnceTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(ints = {429, 502})
-  void anEditThatHidesAFailedCallDoesNotApplyItsMessage(int status) throws Exception {
+  void aMessageIsNotAppliedIfAnEditedRouteSwallowsTheFailureOfItsCall(int status) throws Exception {
     respond(status, "");
     withAttempt(
         """
@@ -371,7 +371,7 @@ class AtMostOnceTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aGroupIsSettledWithOneResponse(boolean asList) {
+  void anOperatorCanSupplyOneResponseForAGroupOfFailedCalls(boolean asList) {
     String group = groupOfThree();
     String id = asList ? "first,second,third" : group;
 
@@ -383,7 +383,7 @@ class AtMostOnceTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aGroupsResponseThatTheHandlerCannotUseIsReplaced(boolean byItsFirstId) {
+  void anOperatorCanCorrectASuppliedResponseThatMadeTheHandlerFail(boolean byItsFirstId) {
     String first = groupOfThree();
     operate("call-answer", Map.of("id", first, "answer", "unusable"));
     eventually()
@@ -402,7 +402,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aGroupOfCallsThatCanBeRepeatedNeedsAResponseForEach() {
+  void anOperatorCannotSupplyOneResponseForSeveralRepeatableCalls() {
     String group = groupOfThree();
     jdbc.update("UPDATE transactional_inbox_call SET at_most_once = false");
 
@@ -412,7 +412,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aGroupIsSentAgainIfAnOperatorSaysSo() {
+  void failedCallsAreRepeatedAfterAnOperatorMarksThemAsNeverMade() {
     operate("call-never-made", Map.of("ids", groupOfThree()));
 
     assertThat(awaitResponses(3)).containsOnly("sent");
@@ -420,13 +420,13 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anOutageLeavesTheBacklogInPubSub() {
+  void mostMessagesStayInPubSubWhileTheServiceIsUnavailable() {
     respond(502, "");
     publish(
         IntStream.range(0, 300)
             .mapToObj(i -> message("{}", Map.of("outbox_id", "mail " + i), ""))
             .toList());
-    // Five for each pod, and then the first probe.
+    // Each of the two pods detects the outage after five calls. The eleventh call is a probe.
     eventually().until(() -> count("inbox_dead") > 10);
     respond(200, "sent");
     endOutage();

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
-/** Calls of processes that are killed. */
 @Tag("long")
 class CallProcessTest extends TwinboxTest {
 
@@ -69,7 +68,7 @@ class CallProcessTest extends TwinboxTest {
     eventually().until(() -> provider.charges().size() >= 1);
     killed.kill9();
     provider.release();
-    // Pub/Sub waits a minute for the killed process.
+    // Publish the invoice again, because a redelivery after the kill would take a minute.
     publish(invoice);
     start("consume", "provider.url=" + provider.url(), "provider.key=secret");
 
@@ -79,9 +78,9 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessThatIsKilledBeforeItsAnswerOrBeforeItsCommitDoesNotChargeAgain() throws Exception {
+  void aProcessThatIsKilledBeforeTheResponseOrBeforeItsCommitDoesNotChargeAgain() throws Exception {
     provider.hold();
-    // Published again after each kill, because Pub/Sub waits a minute for the killed process.
+    // The invoice is published again after each kill, because a redelivery would take a minute.
     List<PubsubMessage> invoice = List.of(invoice("INV-1", BigDecimal.TEN));
     publish(invoice);
     TwinboxProcess first = pod();
@@ -123,7 +122,7 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  void anEditedCallIsUsedWithoutLosingMessages() throws IOException {
+  void anEditedCallRouteIsReloadedWithoutLosingMessages() throws IOException {
     provider.answerAfter(Duration.ofMillis(20));
     start("consume", "provider.url=" + provider.url(), "provider.key=old", "twinbox.reload=true");
     for (int i = 0; i < 20; i++) {

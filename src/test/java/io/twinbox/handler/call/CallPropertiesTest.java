@@ -20,14 +20,14 @@ class CallPropertiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0s", "0"})
-  void zeroMeansAtMostOnce(String value) {
+  void settingRepeatCallToZeroMakesCallsAtMostOnce(String value) {
     repeatCall(value)
         .run(context -> assertThat(context.getBean(CallProperties.class).atMostOnce()).isTrue());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"23", "59s", "-1h"})
-  void anythingElseBelowAMinuteIsRejected(String value) {
+  void aNonZeroRepeatCallBelowOneMinuteIsRejected(String value) {
     repeatCall(value)
         .run(
             context ->

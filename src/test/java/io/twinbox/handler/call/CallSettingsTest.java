@@ -19,7 +19,7 @@ class CallSettingsTest {
   @TempDir private Path dir;
 
   @Test
-  void everyWayToReadASettingCountsButOnlyInTheCall() throws Exception {
+  void settingsThatTheCallReadsAreFoundInEverySyntaxAndOtherSettingsAreIgnored() throws Exception {
     Files.writeString(
         dir.resolve("handle.camel.yaml"),
         "- from: {uri: 'direct:handle', steps: [log: '{{other}}']}");
@@ -65,7 +65,7 @@ class CallSettingsTest {
   }
 
   @Test
-  void theHashStaysAsDatabasesHaveStoredIt() {
+  void theHashOfTheSettingsStaysCompatibleWithStoredHashes() {
     assertThat(SettingsVersion.of(Map.of("PROVIDER_KEY", "secret"), "salt"))
         .isEqualTo("8202c78390ec19015aa99388d356f94e");
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
-/** The topic charges of 0.3.0 with two pods, and a provider that charges once for each key. */
+/** Tests calls from two pods to a payment provider that charges once per idempotency key. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CallTest extends TwinboxTest {
 
@@ -105,7 +105,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void anEventIsChargedOnceAndADuplicateCallsNobody() {
+  void anEventIsChargedOnceAndADuplicateSendsNoRequest() {
     invoice("INV-1");
     awaitCharges(1);
     invoice("INV-1");
@@ -139,7 +139,7 @@ class CallTest extends TwinboxTest {
     IntStream.range(0, 300).forEach(i -> invoice("INV-" + i));
     eventually().until(() -> pubSub.stats().deliveries() >= deliveries + 300);
     eventually().until(() -> provider.requests().size() >= 2 * 64);
-    // Other routes use one now and then.
+    // Other routes borrow a connection now and then, so wait for a moment when the pool is idle.
     for (ConfigurableApplicationContext pod : running()) {
       HikariPoolMXBean connections = pod.getBean(HikariDataSource.class).getHikariPoolMXBean();
       eventually().until(() -> connections.getActiveConnections() == 0);
@@ -151,9 +151,9 @@ class CallTest extends TwinboxTest {
     assertThat(calls).isEqualTo(2 * 64);
   }
 
-  /** Taking a message counts as an attempt, even if it then only waits for a thread. */
+  /** Claiming a stored message uses up an attempt, so a pod must not claim messages in advance. */
   @Test
-  void storedMessagesAreTakenNoFasterThanTheyAreApplied() {
+  void aPodClaimsOnlyAsManyStoredMessagesAsItCanProcessAtOnce() {
     provider.hold();
     jdbc.execute(
         """
@@ -174,12 +174,12 @@ class CallTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void messagesWaitWhileTheProviderIsAway() {
+  void messagesWaitWhileTheProviderIsUnavailable() {
     provider.close();
     try {
       IntStream.range(0, 400).forEach(i -> invoice("INV-" + i));
       eventually().until(() -> running().stream().allMatch(pod -> pace(pod).isUnavailable()));
-      // As after a long outage
+      // Simulate a long outage by raising the failure counts.
       jdbc.update("UPDATE transactional_inbox_dead_letter SET failures = 9");
       eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures = 3") > 0);
 
@@ -194,9 +194,9 @@ class CallTest extends TwinboxTest {
     awaitCharges(400);
   }
 
-  /** They make no call, so they would never find out that it is back. */
+  /** Duplicates make no call, so if they waited, they would never notice the end of an outage. */
   @Test
-  void duplicatesDoNotWaitForTheProvider() {
+  void duplicatesAreAcknowledgedWhileTheProviderIsUnavailable() {
     invoice("INV-1");
     awaitCharges(1);
     for (ConfigurableApplicationContext pod : running()) {
@@ -216,14 +216,14 @@ class CallTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void messagesThatKeepFailingHoldUpNoOthers() {
+  void messagesThatKeepFailingDoNotBlockOtherMessages() {
     provider.answerWith(request -> request.key().startsWith("BAD") ? new Answer(500, "") : null);
     invoice("BAD-first", "customer");
     IntStream.range(0, 50).forEach(i -> invoice("behind-" + i, "customer"));
     eventually().until(() -> count("inbox_message WHERE state = 'held back'") == 50);
     IntStream.range(0, 300).forEach(i -> invoice("BAD-" + i));
 
-    // At one probe a second, these would have waited for minutes.
+    // New invoices would wait for minutes if the failures had slowed calls to one a second.
     for (int i = 1; i <= 3; i++) {
       invoice("INV-" + i);
       int charges = i;
@@ -256,7 +256,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aPublisherCannotSendTheResponse() {
+  void aPublisherCannotForgeTheProvidersResponseWithAnAttribute() {
     AtomicInteger failures = new AtomicInteger(1);
     provider.answerWith(request -> failures.getAndDecrement() > 0 ? new Answer(503, "") : null);
     publish(
@@ -267,7 +267,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aResponseThatThePreviousVersionHasStoredCountsUnlessAnOperatorCorrectsIt() {
+  void aResponseStoredByAnOlderVersionIsUsedUnlessAnOperatorHasCorrectedIt() {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_call (consumer, idempotency_key, answer)
@@ -286,7 +286,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseOutcomeIsUnknownIsNotRepeatedByAnotherRoute() {
+  void aCallWhoseOutcomeIsUnknownIsNotRepeatedAfterItsRouteHasChanged() {
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key, route_version) VALUES ('ledger', 'INV-1', 'earlier')");
     invoice("INV-1");
@@ -297,7 +297,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aRefusedCallIsRepeatedWithANewKey() {
+  void anOperatorCanRepeatARefusedCallWithANewIdempotencyKey() {
     provider.answerWith(request -> new Answer(402, "{\"error\": {\"code\": \"card_declined\"}}"));
     invoice("INV-1");
 
@@ -333,14 +333,14 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseOutcomeIsUnknownIsRepeatedWithItsKey() {
+  void aCallWhoseOutcomeIsUnknownIsRepeatedWithTheSameIdempotencyKey() {
     callWithUnknownOutcome("22 hours");
     awaitCharges(1);
     assertThat(provider.requests()).extracting(Request::key).containsExactly("INV-1");
   }
 
   @Test
-  void aCallWhoseKeyMayBeForgottenIsLeftToAnOperatorWhoKnowsItsAnswer() {
+  void aCallWhoseIdempotencyKeyMayHaveExpiredWaitsForAnOperatorToSupplyTheResponse() {
     callWithUnknownOutcome("24 hours");
     assertThat(reasonOfDeadLetter())
         .containsSubsequence("The call with key INV-1 ", "may have taken effect at ");
@@ -355,7 +355,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aRepublishedEventWhoseCallMayBeForgottenIsLeftToAnOperator() {
+  void aRepublishedEventWhoseIdempotencyKeyMayHaveExpiredBecomesADeadLetter() {
     String payload = "{\"invoice_id\": \"INV\", \"total\": \"119.00\"}";
     String now = Instant.now().toString();
     publish(payload, Map.of("outbox_id", "old", "outbox_created_at", "2020-01-01T00:00:00Z"));
@@ -367,7 +367,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseKeyMayBeForgottenIsRepeatedIfItWasNeverMade() {
+  void aCallWhoseIdempotencyKeyMayHaveExpiredIsRepeatedOnceMarkedAsNeverMade() {
     callWithUnknownOutcome("24 hours");
     reasonOfDeadLetter();
     repair("call_repeat(array_agg(id), true, 'the provider has no such charge')");
@@ -390,7 +390,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aServerErrorThatTheProviderWouldRepeatIsLeftToAnOperatorAtOnce() {
+  void aServerErrorThatTheProviderMarksAsNotRetryableCausesADeadLetterAtOnce() {
     provider.answerWith(request -> new Answer(500, "", Map.of("Stripe-Should-Retry", "false")));
     invoice("INV-1");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Which rows a call gets when it is repeated. The payload names the route that it takes. */
+/** Tests when a retried call reuses the rows that its SQL queries read in an earlier attempt. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class KeptRowsTest extends TwinboxTest {
@@ -101,7 +101,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void columnNamesIgnoreCase() {
+  void theColumnNamesOfALookupAreCaseInsensitive() {
     send("transfer");
 
     awaitEffect();
@@ -109,7 +109,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void eachItemOfAListThatHasShrunkGetsItsOwnRows() {
+  void eachItemReusesItsOwnLookupRowsWhenARetryIteratesOverAShorterList() {
     listShrinksAfterBFails();
 
     send("list first");
@@ -119,7 +119,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void anOperatorDecidesIfALookupHasOtherValuesAndNoGetExplainsIt() {
+  void aRetryBecomesADeadLetterIfItsLookupParametersChangeWithoutAPrecedingGetRequest() {
     listShrinksAfterBFails();
 
     send("search first");
@@ -143,7 +143,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRowThatWasMissingAfterTheChargeIsReadAgain() {
+  void aLookupThatFoundNoRowAfterASuccessfulChargeRunsAgainInAReplay() {
     jdbc.execute("DELETE FROM seller");
     send("charge first");
     assertThat(deadLetter()).contains("inbox-replay repeats it with the same key");
@@ -155,7 +155,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void theRowsOfARefusedRequestAreReadAgainAlthoughTheChargeHasSucceeded() {
+  void theLookupForARefusedRequestRunsAgainAlthoughAnEarlierRequestHasSucceeded() {
     jdbc.execute("UPDATE seller SET account = 'closed'");
     provider.answerWith(request -> isToClosedAccount(request) ? new Answer(400, "") : null);
     send("charge first");
@@ -169,7 +169,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRefusalReleasesNoRowsOfAnEarlierRequestWhoseOutcomeIsUnknown() {
+  void lookupRowsAreReusedAfterAnUnknownOutcomeEvenIfALaterAttemptIsRefused() {
     provider.answerWith(
         request ->
             switch (transfers().size()) {
@@ -187,7 +187,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallForWhichThePreviousVersionHasKeptRowsGoesToAnOperator() {
+  void aCallWithLookupRowsSavedByAnOlderVersionBecomesADeadLetter() {
     provider.answerWith(request -> new Answer(400, ""));
     send("transfer");
     deadLetter();

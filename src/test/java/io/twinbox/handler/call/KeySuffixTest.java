@@ -23,8 +23,8 @@ class KeySuffixTest {
       /pay        | {setHeader: {name: Idempotency-Key, constant: other}}, SEND                  |
       /${body[n]} | SEND                                                                         |
       """)
-  void onlyASingleRequestWithAFixedSuffixHasOne(String suffix, String steps, String expected)
-      throws Exception {
+  void anIdempotencyKeySuffixIsDetectedOnlyIfItIsConstantAndTheRouteSendsOneRequest(
+      String suffix, String steps, String expected) throws Exception {
     assertThat(
             suffixOf(
                 "{setHeader: {name: Idempotency-Key, simple: '${header.Idempotency-Key}%s'}}, %s"
@@ -33,7 +33,7 @@ class KeySuffixTest {
   }
 
   @Test
-  void aRouteThatLeavesTheKeyAloneHasAnEmptySuffix() throws Exception {
+  void aRouteThatDoesNotChangeTheIdempotencyKeyHasAnEmptySuffix() throws Exception {
     assertThat(suffixOf("SEND")).isEmpty();
     assertThat(suffixOf("{setBody: {simple: '${header.Idempotency-Key}/pay'}}, SEND")).isNull();
   }

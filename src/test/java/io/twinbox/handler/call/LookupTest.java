@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A call whose key, body and very existence depend on a row of the consumer. */
+/** Tests a call route that reads a database row to decide whether and what to send. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LookupTest extends TwinboxTest {
 
@@ -126,11 +126,11 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aSecondDeliveryGetsTheRowsOfTheCallInFlightWhichHoldsNoConnection() {
+  void aCallInFlightHoldsNoTransactionAndADuplicateDeliveryReusesItsLookupRows() {
     provider.hold();
     collect();
     eventually().until(() -> provider.requests().size() >= 1);
-    // Would wait for the lookup's transaction.
+    // TRUNCATE would block if the lookup's transaction were still open.
     jdbc.execute("TRUNCATE debt");
     collect();
     eventually().until(() -> provider.requests().size() >= 2);
@@ -141,7 +141,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aRefusedCallReadsTheRowsAgain() {
+  void aReplayOfARefusedCallRunsItsLookupAgain() {
     provider.answerWith(request -> request.key().endsWith("visa") ? new Answer(400, "{}") : null);
     collect();
     eventually().until(() -> count("inbox_dead") == 1);
@@ -154,7 +154,7 @@ class LookupTest extends TwinboxTest {
 
   @ParameterizedTest
   @CsvSource({"false, 0, not carried out", "true, 0, not carried out", "false, 1, unknown"})
-  void aCallThatFoundNoCardRunsAgainInAReplay(String asks, int openCalls, String state) {
+  void aCallWhoseLookupFoundNoRowRunsAgainInAReplay(String asks, int openCalls, String state) {
     jdbc.execute("TRUNCATE debt");
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls) VALUES ('ledger', 'E1', ?)",
@@ -172,7 +172,8 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aLockedTableUsesUpNoAttemptAndTheRouteCannotGoOnWithoutItsRows() throws SQLException {
+  void aLookupOnALockedTableIsRetriedWithoutUsingAnAttemptEvenIfTheRouteCatchesTheError()
+      throws SQLException {
     try (Connection migration = dataSource(databaseUrl).getConnection();
         Statement statement = migration.createStatement()) {
       statement.execute("BEGIN; LOCK debt");
@@ -185,7 +186,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aFunctionThatWritesMakesADeadLetter() {
+  void aLookupThatWritesThroughAFunctionCausesADeadLetter() {
     jdbc.execute("UPDATE debt SET card = 'bad'");
     collect();
 

@@ -32,7 +32,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** What is recorded of calls, by database users who have only the rights of their roles. */
+/** Tests how calls are recorded in the database, with the permissions of production roles. */
 class OpenCallsTest extends TwinboxTest {
 
   private OpenCalls table;
@@ -89,7 +89,7 @@ class OpenCallsTest extends TwinboxTest {
         new Event(key, null, true, null, null), new RouteVersion("route", true, null), "settings");
   }
 
-  /** Ends an attempt that has failed, as the route dead-letter does. */
+  /** Records a failed attempt, as dead-letter.camel.yaml does. */
   private void end(String key, Known attempt, boolean notCarriedOut) {
     JdbcClient.create(as("consume"))
         .sql(
@@ -120,7 +120,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aReplayKeepsTheErrorThatHasLeftACallToAnOperatorUntilItIsMadeAgain() {
+  void theFinalErrorOfACallSurvivesReplaysUntilTheCallIsMarkedAsNeverMade() {
     repeatCall(Duration.ZERO);
     store("mail", 1, 1, "infinity");
     end("mail", begin("mail"), false);
@@ -141,7 +141,7 @@ class OpenCallsTest extends TwinboxTest {
         "An earlier request has succeeded. The service answered 429. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made",
         "The service answered 400. An earlier request of this call has succeeded. inbox-replay repeats it with the same key, which is safe, but call-never-made would have it carried out again"
       })
-  void aRequestThatHasSucceededInAnOldPodIsRepeatedOnlyByStartingOver(String error) {
+  void aCallThatPartlySucceededInAnOlderVersionGetsANewKeyOnlyFromCallStartOver(String error) {
     store("partly", 1, 1, "infinity");
     store("other", 1, 1, "infinity");
     end("partly", begin("partly"), false);
@@ -158,7 +158,7 @@ class OpenCallsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"infinity", "tomorrow"})
-  void operatorsDecideAboutCallsThatWereRefusedOrHadNoAnswer(String due) {
+  void operatorsCanRepeatOrSettleCallsThatWereRefusedOrGotNoResponse(String due) {
     store("refused", 10, 10, "infinity");
     long made = store("made", 10, 10, due);
     long neverMade = store("never-made", 10, 10, due);
@@ -180,7 +180,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void rowsAreKeptUntilAnOperatorSaysThatTheCallWasNeverMade() {
+  void lookupRowsAreKeptUntilAnOperatorMarksTheCallAsNeverMade() {
     long id = store("E1", 10, 10, "infinity");
     Known first = begin("E1");
     Known concurrent = begin("E1");
@@ -197,13 +197,13 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(attempt.keptRows()).isNull();
     keep(attempt, "changed");
 
-    // Another delivery applies the message.
+    // Simulate that another delivery applies the message, which deletes the record of its call.
     jdbc.execute("DELETE FROM transactional_inbox_call");
     assertThatThrownBy(() -> keep(attempt, "changed")).hasMessageContaining("overtaken");
   }
 
   @Test
-  void ofTwoAttemptsThatKeepOtherRowsAtOnceOneFails() throws SQLException {
+  void ifTwoAttemptsSaveDifferentLookupRowsConcurrentlyOneFails() throws SQLException {
     List<Known> attempts = List.of(begin("E1"), begin("E1"));
     List<CompletableFuture<Boolean>> kept = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
@@ -224,7 +224,7 @@ class OpenCallsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void ofTwoDeliveriesAtTheSameMomentOneMakesACallAtMostOnce(boolean wasRefusedBefore)
+  void onlyOneOfTwoConcurrentDeliveriesMayMakeAnAtMostOnceCall(boolean wasRefusedBefore)
       throws SQLException {
     repeatCall(Duration.ZERO);
     jdbc.execute("ALTER FUNCTION call_begin SET lock_timeout TO 0");
@@ -234,7 +234,7 @@ class OpenCallsTest extends TwinboxTest {
     List<CompletableFuture<Known>> deliveries = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
         Statement statement = gate.createStatement()) {
-      // Both statements get their snapshots, and then wait for the row.
+      // Lock the call's row, so that both deliveries take their snapshots before either proceeds.
       statement.execute("BEGIN; SELECT call_prevent('ledger', 'E1')");
       for (int i = 0; i < 2; i++) {
         deliveries.add(
@@ -288,7 +288,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessWithAnotherSettingDoesNotRepeatACallThatWasMadeAtMostOnce() {
+  void anAtMostOnceCallIsNotRepeatedAfterTheSettingChangesToAllowRepeats() {
     repeatCall(Duration.ZERO);
     end("unknown", begin("unknown"), false);
     end("refused", begin("refused"), true);
@@ -300,7 +300,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aRestoredCallIsNotRepeatedAndItsGroupCanBeSettled() {
+  void anAtMostOnceCallIsNotRepeatedAfterARestoreAndAnOperatorCanSupplyItsResponse() {
     repeatCall(Duration.ZERO);
     store("E1", 0, 0, "now");
     jdbc.execute("SELECT inbox_restore_calls('ledger', now(), true, '0', 'INC-1')");
@@ -316,7 +316,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void filesAreComparedOnlyIfAnOpenCallAndItsRepeatBothHaveSome() {
+  void changedRouteFilesAreDetectedOnlyIfAnUnfinishedCallAndItsRetryBothHaveAFileHash() {
     end("unknown", begin("unknown", "first"), false);
     end("refused", begin("refused", "first"), true);
     end("of 0.5.0", begin("of 0.5.0"), false);
@@ -340,7 +340,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void thePreviousVersionCannotGoOnWithRowsOfItsOwn() {
+  void anOlderVersionCannotOverwriteTheSavedLookupRowsOfACall() {
     keep(begin("E1"), "first");
 
     assertThatThrownBy(() -> jdbc.update("UPDATE transactional_inbox_call SET lookups = '{}'"))
@@ -348,7 +348,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallThatIsInFlightOrHasAResponseGetsNoNewKey() {
+  void aCallThatIsInFlightOrHasAResponseGetsNoNewIdempotencyKey() {
     store("answered by 0.3.0", 1, 1, "infinity");
     begin("answered by 0.3.0");
     jdbc.update(
@@ -364,7 +364,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void onlyTheRouteThatMadeACallRepeatsItWhileItsOutcomeIsUnknown() {
+  void aCallWithAnUnknownOutcomeIsRepeatedOnlyByTheSameVersionOfItsRoute() {
     begin("unknown");
     end("refused", begin("refused"), true);
 
@@ -388,7 +388,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallOfThePreviousVersionIsRepeatedOnlyIfItsKeyStaysTheSame() {
+  void aCallBegunByAnOlderVersionIsRepeatedOnlyIfItsIdempotencyKeyStaysTheSame() {
     jdbc.update(
         "INSERT INTO transactional_inbox_call SELECT 'ledger', unnest(?)",
         (Object) new String[] {"Müller 1", "東京-1", "spaced ", "suffixes"});
@@ -415,13 +415,13 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallIsInFlightUntilItsOwnAttemptEnds() {
+  void aCallIsInFlightUntilAllOfItsConcurrentAttemptsHaveEnded() {
     store("twice", 1, 1, "tomorrow");
     Known first = begin("twice");
     Known second = begin("twice");
 
     end("twice", second, true);
-    // The response to that statement was lost.
+    // End the same attempt twice, as happens when the database's response is lost.
     end("twice", second, true);
     assertThat(callState()).isEqualTo("in flight");
     end("twice", first, false);

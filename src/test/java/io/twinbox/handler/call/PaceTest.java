@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How fast a process calls a service, on a clock that the test moves. */
+/** Tests how fast a process may call an external service, with a fake clock. */
 class PaceTest {
 
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -30,7 +30,7 @@ class PaceTest {
   private String host = "provider";
   private String orderingKey;
 
-  /** Begins a call, as a message does that has got its permit earlier. */
+  /** Begins a call with a ready-made permit, without waiting for the rate limit. */
   private Permit call() {
     Permit permit = pace.new Permit(false);
     permit.beginCall();
@@ -58,7 +58,7 @@ class PaceTest {
     call().succeeded();
   }
 
-  /** Offers a backlog for this long, and returns how many messages began. */
+  /** Asks for a permit every millisecond for the given time, and returns how many were granted. */
   private int turns(int seconds, Runnable call) {
     int turns = 0;
     for (int millis = 0; millis < 1_000 * seconds; millis++) {
@@ -73,7 +73,7 @@ class PaceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 401, 403, 500, 503})
-  void ifAllMessagesFailAlikeFewTryAndNoneIsBlamed(int status) {
+  void ifAllCallsFailTheRateDropsToAboutOnePerSecondAndNoMessageUsesUpAttempts(int status) {
     assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
     assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
 
@@ -97,11 +97,11 @@ class PaceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anHourOfUnknownOutcomesCosts26CallsThatAreMadeAtMostOnce(boolean outage) {
+  void only26AtMostOnceCallsAreAttemptedDuringAnHourOfUnknownOutcomes(boolean outage) {
     pace = new Pace(() -> now, true);
     int calls = 0;
     for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
-      // The route replay looks for stored messages, and finds none.
+      // Simulate a poll for stored messages that finds none and returns its permit.
       Optional.ofNullable(pace.tryAcquire(true)).ifPresent(Permit::release);
       for (; calls < 1_000 && pace.tryAcquire(false) != null; calls++) {
         outcomeIsUnknown(outage);
@@ -114,7 +114,7 @@ class PaceTest {
   }
 
   @Test
-  void callsThatAreMadeAtMostOnceSlowDownWhileTheyHangOrMostFail() {
+  void atMostOnceCallsSlowDownWhileTheyHangOrMostOfThemFail() {
     pace = new Pace(() -> now, true);
     assertThat(turns(20, () -> {})).isEqualTo(9);
 
@@ -131,7 +131,7 @@ class PaceTest {
   }
 
   @Test
-  void failuresWithoutEffectDoNotMakeProbesBackOff() {
+  void atMostOnceCallsDoNotBackOffAfterFailuresThatCertainlyHadNoEffect() {
     pace = new Pace(() -> now, true);
 
     assertThat(turns(1, () -> fails("declined " + now, null, 402, 0))).isEqualTo(1_000);
@@ -139,7 +139,7 @@ class PaceTest {
   }
 
   @Test
-  void oneMessageSaysNothingAboutTheService() {
+  void repeatedFailuresOfOneMessageDoNotMarkTheServiceAsUnavailable() {
     for (int i = 0; i < 100; i++) {
       assertThat(fails("stuck", now, 500, 0)).isEqualTo(Retry.SHORT_BACKOFF);
       assertThat(pace.isUnavailable()).isFalse();
@@ -147,7 +147,7 @@ class PaceTest {
   }
 
   @Test
-  void refusalsCountAgainstTheirMessagesHoweverManyThereAre() {
+  void refusedCallsUseUpAttemptsAndNeverMarkTheServiceAsUnavailable() {
     assertThat(IntStream.range(0, 100).mapToObj(i -> fails("declined " + i, null, 402, 0)))
         .containsOnly(Retry.COUNTED);
     assertThat(pace.isUnavailable()).isFalse();
@@ -170,7 +170,7 @@ class PaceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 25, 400})
-  void theRateSettlesJustBelowTheLimitAndRisesWhenItIsLifted(int limit) {
+  void theCallRateSettlesJustBelowTheServicesRateLimitAndRisesWhenTheLimitIsLifted(int limit) {
     Map<Long, Integer> requests = new HashMap<>();
     int[] accepted = {0};
     int all =
@@ -215,7 +215,7 @@ class PaceTest {
       Permit permit = pod.tryAcquire(false);
       if (permit != null) {
         requests.add(now);
-        // As when the route rejects a response with status 200.
+        // Send a request but report no success, as when the route rejects a 200 response.
         permit.awaitSlot();
         permit.release();
       }
@@ -228,7 +228,7 @@ class PaceTest {
   }
 
   @Test
-  void messagesWithoutARequestAreNotLimited() {
+  void messagesThatSendNoRequestDoNotCountTowardsTheRateLimit() {
     pace.share(1, 1, 0);
     now = now.plusNanos(pace.nanosUntilPermit());
     for (int i = 0; i < 1_000; i++) {
@@ -241,7 +241,7 @@ class PaceTest {
   }
 
   @Test
-  void aBacklogOfStoredMessagesFindsTheLimitToo() {
+  void theRateAlsoAdaptsWhenRetriesOfStoredMessagesGet429() {
     Instant outage = now;
     now = now.plusSeconds(1);
     IntStream.range(0, 25).forEach(i -> succeeds());
@@ -252,7 +252,7 @@ class PaceTest {
 
   @ParameterizedTest
   @CsvSource({"503, 2", "503, 20", "429, 2", "429, 5"})
-  void aFewFailuresDoNotKeepTheRateLowLongAfterALimit(int status, int percent) {
+  void theRateRecoversAfterThrottlingDespiteOccasionalFailures(int status, int percent) {
     IntStream.range(0, 10).forEach(i -> fails("limited " + i, null, 429, 0));
     Random random = new Random(1);
     Runnable call =

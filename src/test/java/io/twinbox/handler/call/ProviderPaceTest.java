@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
-/**
- * What {@link PaceTest} cannot show: how the pace affects stored messages, also after a restart.
- */
+/** Tests how the throttling of calls affects stored messages, also across a restart. */
 @Tag("long")
 class ProviderPaceTest extends TwinboxTest {
 
@@ -57,7 +55,7 @@ class ProviderPaceTest extends TwinboxTest {
   }
 
   @Test
-  void retryAfterOutlastsTheProcess() {
+  void theRetryAfterDelayIsStoredInTheDatabase() {
     provider.answerWith(request -> new Answer(429, "", Map.of("Retry-After", "60")));
     consume("secret");
     invoices("INV-", 1, "");
@@ -68,7 +66,7 @@ class ProviderPaceTest extends TwinboxTest {
   }
 
   @Test
-  void aRevokedKeyUsesUpNoAttemptsAndAllContinueWithTheRightOne() {
+  void aRevokedApiKeyUsesUpNoAttemptsAndAllMessagesSucceedWithAValidKey() {
     provider.answerWith(
         request ->
             request.headers().get("authorization").endsWith("revoked")
@@ -88,7 +86,7 @@ class ProviderPaceTest extends TwinboxTest {
   }
 
   @Test
-  void otherKeysPassThousandsOfMessagesThatWaitBehindOne() {
+  void thousandsOfBlockedMessagesOfOneOrderingKeyDoNotDelayOtherKeys() {
     provider.answerWith(request -> request.key().equals("BAD-0") ? new Answer(500, "") : null);
     consume("secret");
     invoices("BAD-", 3_000, "stuck");

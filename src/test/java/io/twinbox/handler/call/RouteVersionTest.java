@@ -36,7 +36,6 @@ class RouteVersionTest {
         .hash();
   }
 
-  /** Writes a file, and returns the folder's version. */
   private RouteVersion with(String name, String text) throws Exception {
     Files.writeString(folder.resolve(name), text);
     return version();
@@ -62,7 +61,8 @@ class RouteVersionTest {
   }
 
   @Test
-  void templatesFurtherRoutesAndJarsOfTheCallGoIntoASecondHash() throws Exception {
+  void editingACallsTemplatesSubroutesOrJarsChangesTheFileHashButNotTheRouteHash()
+      throws Exception {
     String route = "- from: {uri: 'direct:%s', steps: [%s]}";
     String mail =
         "setBody: {simple: 'resource:file:{{twinbox.topic-dir}}/mail.html'}, to: 'sql:file:{{twinbox.topic-dir}}/find.sql'";
@@ -93,15 +93,18 @@ class RouteVersionTest {
     assertThat(withJar("b", 1_800_000_000_000L)).as("built again").isEqualTo(edited.get(4));
   }
 
-  /** 0.6.0 does not escape this form, so its key for mia+shop@example.com is another one. */
+  /**
+   * Version 0.6.0 did not escape a form that is built in a variable. An idempotency key that is
+   * derived from the form may differ now, so the route's version must differ too.
+   */
   @ParameterizedTest
   @CsvSource({
     "'${hash(${body})}', true",
     "'${hash(${variable.form})}', false",
     "'${body[id]}', false"
   })
-  void aCallWhoseKeyIsMadeOfItsBodyHasAnotherVersionThanIn060(String key, boolean differs)
-      throws Exception {
+  void aCallThatDerivesItsIdempotencyKeyFromTheBodyHasADifferentHashThanInRelease060(
+      String key, boolean differs) throws Exception {
     String route =
         """
         - from:
@@ -117,7 +120,7 @@ class RouteVersionTest {
   }
 
   @Test
-  void onlyTheStepsOfARouteMatter() {
+  void theRouteHashIgnoresCommentsIdsAndDescriptions() {
     assertThat(of(ROUTE))
         .as("databases keep it")
         .isEqualTo("cd160341f0c68db6")

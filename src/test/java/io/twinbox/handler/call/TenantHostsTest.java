@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A consumer sends each webhook to the URL in its event. */
+/** Tests a consumer that sends each webhook to the URL that its event names. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class TenantHostsTest extends TwinboxTest {
@@ -78,7 +78,7 @@ class TenantHostsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallThatCannotBeRecordedDoesNotCountAsLost() {
+  void failuresToRecordAtMostOnceCallsDoNotSlowDownLaterCalls() {
     jdbc.execute("ALTER TABLE transactional_inbox_call ADD CHECK (idempotency_key LIKE 'sent%')");
     start("consume", "twinbox.consume.repeat-call=0s", "twinbox.consume.max-attempts=1");
 

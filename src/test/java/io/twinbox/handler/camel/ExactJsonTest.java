@@ -11,12 +11,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Amounts stay exact whatever options a step has. */
 class ExactJsonTest extends TwinboxTest {
 
   private static final String AMOUNT = "1234567890123456.78";
 
-  /** Only the consumer's own setting lets Jackson read the number 1 as a list. */
+  /** Lets Jackson read 1 as a list, which proves that the consumer's Jackson settings apply. */
   private static final String SETTING =
       "camel.dataformat.jackson.enable-features=ACCEPT_SINGLE_VALUE_AS_ARRAY";
 
@@ -33,7 +32,7 @@ class ExactJsonTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void anAmountIsStoredExactlyInProductionAndInATest() throws Exception {
+  void aDecimalIsStoredExactlyByBothTheConsumerAndTheTestCommand() throws Exception {
     jdbc.execute("CREATE TABLE booked (amount numeric)");
     topicFile("topic.properties", "topic.name=orders\n" + SETTING);
     topicFile(

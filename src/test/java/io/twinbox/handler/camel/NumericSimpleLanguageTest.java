@@ -16,7 +16,6 @@ import org.apache.camel.spi.Language;
 import org.apache.camel.support.DefaultExchange;
 import org.junit.jupiter.api.Test;
 
-/** Conditions on numbers compare numbers. */
 class NumericSimpleLanguageTest {
 
   private final CamelContext camel = new DefaultCamelContext();
@@ -30,7 +29,7 @@ class NumericSimpleLanguageTest {
   }
 
   @Test
-  void fractionsLargeNumbersAndTextsAreComparedAsDecimals() {
+  void fractionsLargeNumbersAndNumericStringsAreComparedAsDecimals() {
     assertThat(holds(new BigDecimal("100.5"), "> 100")).isTrue();
     assertThat(holds(new BigDecimal("100.5"), "== 100")).isFalse();
     assertThat(holds(new BigDecimal("0.5"), "> 0")).isTrue();
@@ -54,7 +53,7 @@ class NumericSimpleLanguageTest {
   }
 
   @Test
-  void aNumberThatWouldTakeMinutesToReadIsRefused() {
+  void aNumberThatWouldTakeMinutesToParseIsRejected() {
     assertThat(holds("9".repeat(999) + ".", "> 0")).isTrue();
     assertThat(holds("x".repeat(2_000_000), "== 0")).isFalse();
     for (String condition : List.of("> 0", "== 1.5", "range '1..9'", "< ${body[paid]}")) {
@@ -66,7 +65,7 @@ class NumericSimpleLanguageTest {
   }
 
   @Test
-  void textsAreComparedAsBefore() {
+  void stringsAreStillComparedAsStrings() {
     assertThat(holds("open", "== 'open'")).isTrue();
     assertThat(holds("open", "!= 'closed'")).isTrue();
     assertThat(holds("1.10", "== '1.1'")).as("versions").isFalse();
@@ -80,7 +79,7 @@ class NumericSimpleLanguageTest {
   }
 
   @Test
-  void anyTwoDecimalsHaveTheirOrder() {
+  void randomDecimalsAreComparedAsBigDecimalComparesThem() {
     Random random = new Random(22);
     for (int i = 0; i < 100; i++) {
       BigDecimal left = BigDecimal.valueOf(random.nextInt(2_000) - 1_000L, random.nextInt(4));

@@ -38,8 +38,9 @@ import org.postgresql.PGStatement;
 import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * A parameter gives what the same value gives as a literal, also right after the table has changed,
- * unless it is rejected or add-a-topic.md lists the difference. {@code -Dseeds=1-100} tries more.
+ * Tests that an SQL parameter gives the same result as a literal, even right after a column's type
+ * changes, unless the value is rejected or add-a-topic.md documents the difference. Run more cases
+ * with {@code -Dseeds=1-100}.
  */
 class ParametersAsLiteralsTest {
 
@@ -71,7 +72,7 @@ class ParametersAsLiteralsTest {
       CREATE FUNCTION same(anyelement, anyelement) RETURNS bool LANGUAGE sql AS 'SELECT $1 = $2';
       """;
 
-  /** Types of columns, and values in JSON that they must accept wherever they accept a literal. */
+  /** Column types, each with JSON values that must work as parameters wherever literals work. */
   private static final List<Type> TYPES =
       Stream.of(
               types("smallint; int; bigint; pieces", "119, -7, 0, '119', '01067'"),
@@ -100,7 +101,7 @@ class ParametersAsLiteralsTest {
           .flatMap(List::stream)
           .toList();
 
-  /** These may be rejected. */
+  /** Unusual values, which Twinbox is allowed to reject as parameters. */
   private static final List<Object> ODD_VALUES =
       values(
           """
@@ -108,7 +109,7 @@ class ParametersAsLiteralsTest {
           '2026-04-03T23:30:00-02:00', '2026-04-03T10:00:00', '03.04.2026', [], [1, null], {'a': '1'}
           """);
 
-  /** {@code ?} is a value, {@code ?[]} a list of values, and {@code ?,} a list for IN. */
+  /** The statements to test. {@code ?} is a value, {@code ?[]} an array, {@code ?,} an IN list. */
   private static final List<String> STATEMENTS =
       List.of(
           "INSERT INTO t VALUES (9, ?) RETURNING c",
@@ -175,7 +176,7 @@ class ParametersAsLiteralsTest {
 
   @BeforeAll
   static void connect() throws SQLException {
-    // The driver would format binary results in its own way.
+    // Turn off binary transfer, because the driver formats binary results unlike PostgreSQL.
     String url = TwinboxTest.createDatabase() + "?binaryTransfer=false";
     database = TwinboxTest.dataSource(url).getConnection();
     database.setAutoCommit(false);
@@ -195,12 +196,12 @@ class ParametersAsLiteralsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void aParameterGivesWhatItsLiteralGives(long seed) throws SQLException {
+  void aParameterGivesTheSameResultAsALiteral(long seed) throws SQLException {
     Random random = new Random(seed);
     Comparison comparison = new Comparison(random, false);
     for (int i = 0; i < TABLES_PER_SEED; i++) {
       Type before = type(random);
-      // Most migrations widen a column.
+      // Most migrations widen a column, so half of the changes go to a common wide type.
       Type after =
           random.nextBoolean()
               ? type(random)
@@ -230,14 +231,13 @@ class ParametersAsLiteralsTest {
           int             | text     | UPDATE t SET c = ? RETURNING c
           int             | numeric  | UPDATE t SET c = ? * 19 / 100 RETURNING c
           """)
-  void theseChangesOfAColumnAreAlwaysTried(String before, String after, String statement)
-      throws SQLException {
+  void parametersMatchLiteralsAfterSelectedChangesOfAColumnType(
+      String before, String after, String statement) throws SQLException {
     Comparison comparison = new Comparison(new Random(1), true);
     comparison.across(named(before), named(after), statement);
     assertThat(comparison.failures).isEmpty();
   }
 
-  /** Compares parameters with literals, and counts the results. */
   private final class Comparison {
     final Random random;
     final boolean triesAllValues;
@@ -291,7 +291,7 @@ class ParametersAsLiteralsTest {
               !fits
                   || justChanged
                   || expected.startsWith(REJECTED)
-                  // These need a CAST, or :#in.
+                  // A polymorphic function needs a CAST, and a list in IN needs :#in.
                   || statement.contains("same(")
                   || statement.contains("IN (?, ?)") && value instanceof List;
           if (rejected && mayBeRejected) {
@@ -322,7 +322,7 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /** The difference that add-a-topic.md lists for the second after a change, and its exceptions. */
+  /** Returns whether add-a-topic.md allows binding the old type just after a column changes. */
   private static boolean mayKeepOldType(Type before, Type after) {
     String exact = "numeric.*|.*Amount.|float8|real|date|.*day|uuid|bool";
     return before.isArray() != after.isArray()
@@ -331,7 +331,7 @@ class ParametersAsLiteralsTest {
   }
 
   @Test
-  void anOrdinaryValueCostsNoRoundTrip() throws SQLException {
+  void bindingAValueToAKnownStatementNeedsNoExtraRoundTrip() throws SQLException {
     String statement = "SELECT ? * 2 / 3 WHERE ? >= ? AND '1' NOT IN (?,)";
     withParameter(binder, statement, "1.5");
     assertThat(questions).isPositive();
@@ -342,7 +342,7 @@ class ParametersAsLiteralsTest {
   }
 
   @Test
-  void typesAreTriedAgainOnlyAfterAChange() throws SQLException {
+  void parameterTypesAreProbedAgainOnlyAfterAColumnHasChanged() throws SQLException {
     commit("DROP TABLE IF EXISTS t; CREATE TABLE t (id int, c int); INSERT INTO t VALUES (1, 1)");
     String statement = "UPDATE t SET c = ? * ? / 2 WHERE ? >= ? RETURNING c";
     assertThat(withParameter(binder, statement, 3)).isEqualTo("[4]");
@@ -360,9 +360,7 @@ class ParametersAsLiteralsTest {
     assertThat(errors).isPositive();
   }
 
-  /**
-   * Counts the binder's statements, and its errors, each of which is rolled back to a savepoint.
-   */
+  /** Wraps the statement to count the binder's own queries, and its rollbacks after errors. */
   private PreparedStatement counting(PreparedStatement prepared) {
     ProxyFactory connection = new ProxyFactory(database);
     connection.addAdvice(
@@ -383,7 +381,7 @@ class ParametersAsLiteralsTest {
   }
 
   @Test
-  void typesAreTriedAgainOnlyForATenantWithOtherColumns() throws SQLException {
+  void parameterTypesAreProbedAgainOnlyForATenantWithDifferentColumnTypes() throws SQLException {
     for (String tenant : List.of("a (c int)", "b (c int)", "c (c numeric(3, 1))")) {
       commit(tenant.replaceFirst("(.) (.*)", "CREATE SCHEMA $1 CREATE TABLE stock $2"));
     }
@@ -397,18 +395,18 @@ class ParametersAsLiteralsTest {
   }
 
   private String asTenant(String schema, String statement) throws SQLException {
-    // Until the rollback.
+    // The schema stays selected until withParameter rolls back.
     database.setSchema(schema);
     return withParameter(binder, statement, 3);
   }
 
   @Test
-  void anArrayOfIntervalsIsNoArrayOfIntegers() throws SQLException {
+  void anIntervalArrayIsNotMistakenForAnIntegerArray() throws SQLException {
     assertThat(withParameter(binder, "SELECT CAST(? AS interval[])", 5)).contains("malformed");
   }
 
   @Test
-  void aNewFormOfAFunctionIsNoticed() throws SQLException {
+  void aNewOverloadOfAFunctionIsDetected() throws SQLException {
     commit("CREATE FUNCTION fee(int) RETURNS text RETURN 'int'");
     assertThat(withParameter(binder, "SELECT fee(? + 0)", "2.5")).startsWith(REJECTED);
 
@@ -427,7 +425,7 @@ class ParametersAsLiteralsTest {
     try {
       String jdbc = binder.prepareQuery(sql, true, exchange);
       try (PreparedStatement prepared = database.prepareStatement(jdbc)) {
-        // As after five events. PostgreSQL then keeps the types that it has inferred.
+        // Prepare on the server at once, not on the fifth use, so the inferred types stay fixed.
         prepared.unwrap(PGStatement.class).setPrepareThreshold(1);
         binder.populateStatement(
             counting(prepared), binder.createPopulateIterator(sql, jdbc, 1, exchange, body), 1);
@@ -440,7 +438,7 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /** The statement decides the type, so the first notation that PostgreSQL accepts counts. */
+  /** Ways to write a literal. The test uses the first way that the statement accepts. */
   private enum Notation {
     AS_IN_JSON,
     QUOTED,
@@ -448,13 +446,11 @@ class ParametersAsLiteralsTest {
     TEXT
   }
 
-  /**
-   * @param cast the type to read the value as, or null
-   */
+  /** Runs the statement with the value as a literal, cast to {@code cast} unless that is null. */
   private static String withLiteral(String statement, Object value, Type type, String cast)
       throws SQLException {
     List<Notation> notations = new ArrayList<>(List.of(Notation.values()));
-    // Listed: a string is appended to an array as one element.
+    // As add-a-topic.md documents, a string is appended to an array as one element.
     if (statement.contains("||") && type.isArray() && value instanceof String) {
       notations.add(0, Notation.TEXT);
     }
@@ -470,7 +466,7 @@ class ParametersAsLiteralsTest {
       } else {
         literal = cast(literal(value, type, notation), cast);
       }
-      // Listed: only for an integer column are whole numbers divided as integers.
+      // As add-a-topic.md documents, integer division is used only for an integer column.
       if (statement.contains("/") && !type.isInteger()) {
         literal = cast(literal, "numeric");
       }
@@ -508,7 +504,7 @@ class ParametersAsLiteralsTest {
       return json(value).replaceAll("[{}]", "").replace(":", "=>");
     }
     String text = value instanceof List || value instanceof Map ? json(value) : value.toString();
-    // Listed: 2.0 fits an integer, such as the days that are added to a date.
+    // Twinbox accepts 2.0 where an integer is needed, so write the literal as 2.
     return (type.element().isInteger() || type.name.matches("date|.*day"))
             && text.matches("[0-9]+\\.0|1e3")
         ? new BigDecimal(text).toBigInteger().toString()

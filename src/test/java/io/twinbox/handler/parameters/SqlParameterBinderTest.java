@@ -45,7 +45,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The statement decides a parameter's type. */
+/** Tests that an SQL parameter gets the type that its position in the statement requires. */
 class SqlParameterBinderTest {
 
   private static final String HANDLER =
@@ -106,9 +106,10 @@ class SqlParameterBinderTest {
     database.destroy();
   }
 
-  /** Each line has a statement, the values of a and b, and the result or a part of the error. */
+  /** Each line of parameter-types.txt has a statement, its values, and the result or error. */
   @TestFactory
-  Stream<DynamicTest> aValueTakesTheTypeOfItsPlaceOrIsRejected() throws Exception {
+  Stream<DynamicTest> aValueIsConvertedToTheTypeThatTheStatementNeedsOrIsRejected()
+      throws Exception {
     return Files.readAllLines(Path.of("src/test/resources/parameter-types.txt")).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("--"))
         .map(
@@ -127,7 +128,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void anAmountGivesTheExactResultAsANumberAndAsAString() throws Exception {
+  void sqlArithmeticIsExactWhetherAnAmountIsAJsonNumberOrAString() throws Exception {
     Map<String, BiFunction<BigDecimal, BigDecimal, Object>> statements =
         Map.of(
             "SELECT :#a >= :#b",
@@ -172,7 +173,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void bytesAreTextUnlessTheStatementNeedsBytes() {
+  void bytesAreBoundAsUtf8TextUnlessTheStatementNeedsBytea() {
     byte[] json = "\"Müller\"".getBytes(UTF_8);
     byte[] latin1 = "\"Müller\"".getBytes(ISO_8859_1);
     for (String text : List.of("x = %s", "v = %s", "j = %s", "SELECT CAST(%s AS text) || ''")) {
@@ -192,7 +193,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void anAttributeStandsInOnlyForAFieldThatThePayloadLacks() {
+  void aParameterFallsBackToAnAttributeOnlyIfThePayloadLacksTheField() {
     assertThat(send("handle", "SELECT :#type", Map.of("type", "card"))).isEqualTo("card");
     assertThat(send("handle", "SELECT :#type", Map.of())).isEqualTo("paid");
     assertThat(send("after-select", null, Map.of())).isEqualTo("paid1");
@@ -202,7 +203,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void parametersWithoutNamesFollowTheSameRule() {
+  void positionalParametersAlsoGetTheirTypesFromTheStatement() {
     assertThat(send("handle", "SELECT # * #", List.of(2, "9.99"))).isEqualTo("19.98");
     assertThat(send("handle", "SELECT # * #", List.of(2))).contains("Expected: 2, was: 1");
   }
@@ -215,14 +216,14 @@ class SqlParameterBinderTest {
     "date, timestamp, :#a, 2026-04-03T10:00:00, 2026-04-03 10:00:00",
     "uuid, text, :#a, A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11, A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11"
   })
-  void aValueArrivesWholeRightAfterItsColumnHasChanged(
+  void aValueIsStoredWithoutLossRightAfterItsColumnTypeHasChanged(
       String before, String after, String expression, String value, String stored) {
     JdbcTemplate jdbc = new JdbcTemplate(database);
     String table = "\"%s to %s\"".formatted(before, after);
     jdbc.execute("CREATE TABLE %s (c %s)".formatted(table, before));
     String insert =
         "INSERT INTO %s VALUES (%s) RETURNING CAST(c AS text)".formatted(table, expression);
-    // Often enough for the driver to prepare it.
+    // Run the statement often enough for the driver to prepare it on the server.
     for (int i = 0; i < 6; i++) {
       assertThat(send("handle", insert, Map.of("a", value))).doesNotStartWith("!");
     }
@@ -243,7 +244,7 @@ class SqlParameterBinderTest {
         "NOT email <> %s",
         "strpos(email, %s) = 1"
       })
-  void aStringIsComparedAsItsLiteralIs(String condition) {
+  void aStringParameterIsComparedWithCitextLikeALiteral(String condition) {
     String query = "SELECT %s FROM CAST('Mia@example.com' AS citext) AS email".formatted(condition);
 
     assertThat(send("handle", query.formatted(":#a"), Map.of("a", "mia@EXAMPLE.com")))
@@ -252,7 +253,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void anyTextHasAnOperandAroundEachParameter() {
+  void theParsedOperandEnclosesItsParameterEvenInMalformedSql() {
     String[] words = ":#a :#a ( ) [ ] , :: * = 1 coalesce( CASE WHEN THEN ELSE END AS '".split(" ");
     Random random = new Random(36);
     for (int i = 0; i < 500; i++) {
@@ -309,9 +310,8 @@ class SqlParameterBinderTest {
   }
 
   /**
-   * Returns the first value of the result, or "!" and the error.
-   *
-   * @param statement {@code n = ...} is short for an UPDATE of that column
+   * Runs the statement, and returns the first value of the result, or "!" and the error. The
+   * statement {@code n = ...} is short for an UPDATE of the column n.
    */
   private static String send(String route, String statement, Object body) {
     Exchange exchange = camel.getEndpoint("direct:" + route).createExchange();

@@ -28,7 +28,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "?httpMethod=PUT", "?followRedirects=true&httpMethod=PUT"})
-  void theClientRepeatsNothing(String options) {
+  void theHttpClientNeitherRetriesNorFollowsRedirects(String options) {
     for (int status : new int[] {302, 303, 307, 429, 503}) {
       provider.answerWith(
           request -> new Answer(status, "", Map.of("Location", "/other", "Retry-After", "1")));
@@ -42,7 +42,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"httpClient=#client", "clientBuilder=#builder"})
-  void aClientOfTheRoutesOwnIsRefused(String option) {
+  void aCustomHttpClientIsRejectedBecauseItMightRetry(String option) {
     camel.getRegistry().bind("client", HttpClients.createDefault());
     camel.getRegistry().bind("builder", HttpClients.custom());
 
@@ -75,7 +75,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aServiceThatClosesItsConnectionsWithoutNoticeLeavesNoOutcomeUnknown() throws Exception {
+  void callsSucceedIfTheServiceSilentlyClosesTheConnectionAfterEachResponse() throws Exception {
     try (ServerSocket server = listen()) {
       load("- to: http://127.0.0.1:" + server.getLocalPort());
       for (int i = 0; i < 2; i++) {
@@ -95,7 +95,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aConnectionThatIsResetDuringTheHandshakeHasCarriedNoRequest() throws IOException {
+  void aRequestCountsAsNotSentIfTheConnectionIsResetDuringTheTlsHandshake() throws IOException {
     try (ServerSocket server = listen()) {
       load("- to: https://127.0.0.1:" + server.getLocalPort());
       CompletableFuture<CallException> failure =

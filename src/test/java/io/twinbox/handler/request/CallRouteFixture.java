@@ -48,7 +48,7 @@ abstract class CallRouteFixture {
   String payload;
   boolean atMostOnce;
 
-  /** What each lookup finds, as JSON. */
+  /** The rows, as JSON, that every SQL query in the call route returns. */
   String rows;
 
   @BeforeAll
@@ -82,23 +82,22 @@ abstract class CallRouteFixture {
     provider.close();
   }
 
-  /** Returns the text, which docs/write-a-request.md must show. */
+  /** Asserts that docs/write-a-request.md contains the snippet, and returns the snippet. */
   static String recipe(String text) {
     assertThat(RECIPES).contains("`" + text + "`");
     return text;
   }
 
-  /** Returns a recipe as a step. */
+  /** Returns a snippet of docs/write-a-request.md as a YAML step. */
   static String step(String text) {
     return "- " + recipe(text) + "\n";
   }
 
-  /** Returns the steps that docs/write-a-request.md shows under a heading. */
   static String stepsUnder(String heading) {
     return RECIPES.split("## " + heading + "\n")[1].split("```(yaml\n)?")[1];
   }
 
-  /** Returns the warnings. */
+  /** Loads a call route with the given steps, and returns the warnings about the route. */
   List<Finding> load(String steps) {
     return loadFile(
         "- from:\n    uri: direct:call\n    steps:\n"
@@ -150,7 +149,6 @@ abstract class CallRouteFixture {
     return catchThrowableOfType(CallException.class, call);
   }
 
-  /** Returns the only request that the provider has got. */
   Request request() {
     assertThat(provider.requests()).hasSize(1);
     return provider.requests().get(0);

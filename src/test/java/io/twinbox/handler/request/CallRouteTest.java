@@ -26,11 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a plain {@code call.camel.yaml} sends, and what becomes of a response. */
 class CallRouteTest extends CallRouteFixture {
 
   @Test
-  void theServiceGetsThePayloadAndTheKey() {
+  void theServiceGetsThePayloadAndTheIdempotencyKey() {
     assertThat(call(CHARGE, Map.of())).isEqualTo("{\"id\": \"charge-1\"}");
     assertThat(request().body()).isEqualTo("{\"total\": \"119.00\", \"name\": \"Müller 株\"}");
     assertThat(request().headers())
@@ -50,7 +49,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void attributesCanBeReadButAreNotSent() {
+  void aRouteCanReadMessageAttributesButTheyAreNotSentAsHeaders() {
     Map<String, String> attributes =
         Map.of(
             "Authorization", "Bearer stolen",
@@ -82,7 +81,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteThatRemovesAllHeadersStillSendsTheKey() {
+  void aRouteThatRemovesAllHeadersStillSendsTheIdempotencyKey() {
     call("- removeHeaders: '*'\n" + CHARGE, Map.of("x", "y"));
     assertThat(request().headers()).containsEntry("idempotency-key", "INV-1");
   }
@@ -94,7 +93,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void anAnswerIsKeptAsText() {
+  void theResponseIsReturnedAsText() {
     assertThat(call(CHARGE + "\n- unmarshal:\n    json: {}", Map.of()))
         .isEqualTo("{\"id\":\"charge-1\"}");
     provider.answerWith(request -> new Answer(200, "Jürgen 株"));
@@ -105,7 +104,7 @@ class CallRouteTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 408, 425, 429, 500, 503})
-  void anOutageIsNoAnswerWhateverTheRouteMakesOfIt(int status) {
+  void aRouteCannotTreatAnOutageStatusSuchAs503AsSuccess(int status) {
     provider.answerWith(request -> new Answer(status, "{\"code\": \"busy\"}"));
     for (String steps :
         List.of(
@@ -130,7 +129,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aFailureSaysHowLongTheServiceAsksToWait() {
+  void aFailureCarriesTheDelayFromTheRetryAfterHeader() {
     Map.of("60", 60_000L, "1.5", 1_500L, "soon", 0L, "Sun, 06 Nov 1994 08:49:37 GMT", 0L)
         .forEach(
             (header, millis) -> {
@@ -159,7 +158,7 @@ class CallRouteTest extends CallRouteFixture {
           422 | already processed or in progress |                              | true
           409 | idempotent_creation_conflict    |                               | false
           """)
-  void aRepeatedRequestWaitsWhileTheFirstMayBeRunning(
+  void aRepeatedRequestIsRetriedLaterIfTheServiceMayStillBeProcessingTheFirst(
       int status, String body, String option, boolean waits) {
     provider.answerWith(request -> new Answer(status, body));
     assertThat(failure(CHARGE + (option == null ? "" : "?" + option), true).isOutage())
@@ -167,7 +166,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aFirstRequestWaitsIfThatOfAnotherDeliveryHasOvertakenIt() {
+  void evenAFirstRequestIsRetriedIfTheServiceSaysThatItsKeyIsBeingProcessed() {
     provider.answerWith(request -> new Answer(409, "A request with this key is being processed"));
     assertThat(failure(CHARGE + "?okStatusCodeRange=200,409").isOutage()).isTrue();
     provider.answerWith(request -> new Answer(409, "The customer has an outstanding balance"));
@@ -192,7 +191,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aConflictThatNamesTheExistingPaymentSettlesARepeatedRequest() {
+  void aRouteCanAcceptA409ThatNamesTheExistingPaymentAsTheResultOfARetry() {
     provider.answerWith(request -> new Answer(409, "{\"id\": \"PM1\"}"));
     assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,409"), Map.of(), true))
         .contains("PM1");
@@ -213,7 +212,8 @@ class CallRouteTest extends CallRouteFixture {
     "409, idempotent_creation_conflict, true",
     "422, DUPLICATE_REQUEST_ID, true"
   })
-  void onlyAPlainRefusalHasCertainlyDoneNothing(int status, String body, boolean effective) {
+  void aRefusedCallCountsAsNotMadeUnlessTheResponseSuggestsADuplicateOrASuccess(
+      int status, String body, boolean effective) {
     provider.answerWith(request -> new Answer(status, body, Map.of("Location", "/charges/1")));
     assertThat(failure(CHARGE))
         .returns(false, CallException::isOutage)
@@ -222,7 +222,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRedirectCanBeTheResult() {
+  void aRouteCanAcceptARedirectAndReturnItsLocation() {
     provider.answerWith(request -> new Answer(303, "", Map.of("Location", "/charges/1")));
     String steps =
         CHARGE
@@ -233,7 +233,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRefusalAfterALookupHasDoneNothingButOneAfterAChargeHas() {
+  void aRefusedCallCountsAsNotMadeAfterASuccessfulGetButNotAfterASuccessfulPost() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
     String second = "\n- to: PROVIDER/second";
     assertThat(failure(CHARGE + "?httpMethod=GET" + second).isEffective()).isFalse();
@@ -269,7 +269,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRequestCanTakeLongerAndLogIn() {
+  void aRequestCanHaveALongerTimeoutAndBasicAuthentication() {
     call(
         CHARGE
             + recipe("?responseTimeout=60000")
@@ -294,7 +294,7 @@ class CallRouteTest extends CallRouteFixture {
                 i -> CompletableFuture.supplyAsync(() -> run("K" + i, Map.of(), false), threads))
             .toList();
     threads.shutdown();
-    // Each holds a connection for its charge, and one for its token.
+    // Each call holds two HTTP connections: one for its charge and one for its token.
     await().atMost(Patience.LIMIT).until(() -> provider.requests().size() >= calls.size());
     provider.release();
 
@@ -306,7 +306,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRequestThatGetsNoOauth2TokenHasDoneNothing() {
+  void aCallCountsAsNotMadeIfFetchingItsOauth2TokenFails() {
     provider.answerWith(request -> new Answer(401, "{}"));
     assertThat(failure("- to: PROVIDER/payments" + oauth2()))
         .returns(true, CallException::isOutage)
@@ -329,7 +329,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void anIssuerThatRefusesBasicAuthenticationGetsTheSecretUnencodedAndTheErrorSaysWhatToDo() {
+  void theOauth2SecretIsNotUrlEncodedInBasicAuthenticationAndA401SuggestsBodyAuthentication() {
     provider.answerWith(request -> new Answer(401, "{\"error\": \"invalid_client\"}"));
 
     assertThat(failure(CHARGE + oauth2() + "&oauth2Scope=refused"))
@@ -373,7 +373,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyTheStatusesThatAStepNamesAreFinal() {
+  void onlyStatusesListedInFinalStatusCodesAreFinalFailures() {
     String step = CHARGE + recipe("?finalStatusCodes=404,422");
     provider.answerWith(request -> new Answer(422, "{}"));
     assertThat(failure(step)).returns(true, CallException::isFinal);
@@ -388,7 +388,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void anOptionThatIsMisspelledOrIncompleteGetsANoteWithoutItsValue() {
+  void aMisspelledOrIncompleteOptionIsReportedWithoutItsValue() {
     assertThat(load(CHARGE + oauth2() + "&author=a&finalStatusCodes=422&sslBundle=a")).isEmpty();
 
     List<Finding> notes = load(CHARGE + "?proxyHost=127.0.0.1&proxyPassword=RAW({{provider.key}})");
@@ -404,7 +404,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aServiceThatCannotBeReachedHasDoneNothing() {
+  void aCallCountsAsNotMadeIfTheConnectionIsRefused() {
     LocalProvider gone = new LocalProvider(0);
     gone.close();
     assertThat(failure("- to: " + gone.url()))
@@ -414,7 +414,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aServiceThatDoesNotAnswerMayHaveDoneSomething() {
+  void aCallThatTimesOutHasAnUnknownOutcome() {
     provider.hold();
     assertThat(failure(CHARGE + "?responseTimeout=3000"))
         .returns(true, CallException::isOutage)
@@ -423,7 +423,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRefusalIsExplainedWithoutPersonalData() {
+  void theErrorForARefusedRequestHasTheErrorCodesButNoPersonalData() {
     provider.answerWith(
         request ->
             new Answer(
@@ -441,7 +441,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRefusalCanBeAnAnswer() {
+  void aRouteCanAcceptA402AsItsResult() {
     provider.answerWith(request -> new Answer(402, "declined"));
     assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,402"), Map.of()))
         .isEqualTo("declined");

@@ -33,7 +33,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
-/** A service behind a proxy, with a certificate that only the company trusts. It wants one, too. */
+/** Tests a call through a proxy to a service with a private CA and mutual TLS. */
 @Tag("slow")
 class CompanyNetworkTest extends TwinboxTest {
 
@@ -44,7 +44,7 @@ class CompanyNetworkTest extends TwinboxTest {
   private volatile boolean proxyIsOpen;
 
   @Test
-  void aCallGoesThroughTheProxyWithTheCertificatesOfTheSecret() throws Exception {
+  void aCallGoesThroughTheProxyWithCertificatesFromAKubernetesSecret() throws Exception {
     createTopicAndSubscription();
     Map<String, String> files = createCertificate();
     HttpsServer service = startService(files);
@@ -98,7 +98,7 @@ class CompanyNetworkTest extends TwinboxTest {
     }
   }
 
-  /** One certificate stands for the CA, the service and the client. */
+  /** Creates one self-signed certificate, which the CA, the service and the client all use. */
   private Map<String, String> createCertificate() throws Exception {
     List<String> keytool =
         new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
@@ -154,7 +154,7 @@ class CompanyNetworkTest extends TwinboxTest {
     return service;
   }
 
-  /** Ends when the proxy is closed. */
+  /** Accepts and tunnels connections until the proxy's socket is closed. */
   private Void serve(ServerSocket proxy, int port) throws IOException {
     while (true) {
       Socket client = proxy.accept();

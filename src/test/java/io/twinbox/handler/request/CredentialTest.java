@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The value of an {@code outputHeader} is only for its header. */
+/** Tests that a credential in an SQL {@code outputHeader} is sent, but no step can read it. */
 class CredentialTest extends CallRouteFixture {
 
   private static final String LOOKUP = "- to: sql:SELECT status FROM invoice?outputHeader=status\n";
@@ -36,7 +36,7 @@ class CredentialTest extends CallRouteFixture {
         "split: {constant: 'a,b', steps: [log: a, setBody: {header: status}]}",
         "doTry: {steps: [setBody: {header: status}], doCatch: [{exception: [java.lang.Exception], steps: [log: caught]}]}"
       })
-  void aCallThatReadsACredentialFailsAndCheckSaysHowToWriteTheLookup(String step) {
+  void aRouteThatReadsACredentialHeaderFailsAndCheckSuggestsAVariable(String step) {
     List<Finding> warnings = load(LOOKUP + "- " + step + "\n" + CHARGE);
 
     assertThat(failureOf(() -> run("1", Map.of(), false)))
@@ -48,7 +48,7 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void aCredentialCannotBeReadAfterARequestOrAmongAllHeaders() {
+  void aCredentialCannotBeReadAfterARequestOrThroughTheMapOfAllHeaders() {
     assertThat(failure(LOOKUP + CHARGE + "\n- setBody: {header: status}"))
         .hasMessageContaining("variableReceive");
     assertThat(failure(LOOKUP + "- setBody: {simple: '${headers}'}\n" + CHARGE))

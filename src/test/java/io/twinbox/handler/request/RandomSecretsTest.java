@@ -34,11 +34,11 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Gives secrets of all printable characters to calls. For more, run it with -Dseeds=1-300. */
+/** Tests calls with random secrets of printable characters. Run more with -Dseeds=1-300. */
 @ExtendWith(OutputCaptureExtension.class)
 class RandomSecretsTest extends CallRouteFixture {
 
-  /** Each secret contains this word, so that a part of it can be found too. */
+  /** Each secret contains this word, so that the tests also detect a partly leaked secret. */
   private static final String MARK = "hush";
 
   private static final List<String> SYNTAX =
@@ -57,7 +57,7 @@ class RandomSecretsTest extends CallRouteFixture {
     Files.writeString(topicDir.resolve("body.json"), "{\"a\": \"{{provider.password}}\"}");
   }
 
-  /** Each seed gives a secret with all characters, and a secret with only one special part. */
+  /** Returns two secrets per seed: one with all characters, and one with a single special token. */
   private static List<String> secrets(String steps) {
     List<String> parts = new ArrayList<>(SYNTAX);
     IntStream.rangeClosed(' ', '~').mapToObj(Character::toString).forEach(parts::add);
@@ -98,7 +98,8 @@ class RandomSecretsTest extends CallRouteFixture {
 
   @ParameterizedTest
   @MethodSource("recipes")
-  void aRecipeSendsEverySecretAsItIs(String steps, CapturedOutput output) throws Exception {
+  void theDocumentedWaysToSendASecretDeliverEverySecretUnchanged(
+      String steps, CapturedOutput output) throws Exception {
     for (String secret : secrets(steps)) {
       assertThat(send(steps, secret)).as(secret).isNull();
       assertThat(received()).contains(secret.strip());
@@ -123,7 +124,7 @@ class RandomSecretsTest extends CallRouteFixture {
         "- setBody: {simple: 'resource:file:FOLDER/body.json'}",
         FORM + "- setBody: {simple: 'a=${properties:provider.password}&b=1'}"
       })
-  void elsewhereASecretArrivesAsItIsOrTheErrorNamesOnlyItsSetting(
+  void aSecretInAUrlHeaderOrBodyArrivesUnchangedOrFailsWithoutBeingRevealed(
       String step, CapturedOutput output) throws Exception {
     String steps = step + "\n- to: PROVIDER";
     assertThat(send(steps, "sk_hush-1.A==\n")).isNull();
@@ -152,13 +153,13 @@ class RandomSecretsTest extends CallRouteFixture {
         "- setBody: {constant: '{{provider.password}} {{missing}}'}",
         "- to: log:a?password={{provider.password}}&typo={{provider.password}}"
       })
-  void theErrorOfAnotherMistakeDoesNotQuoteASecret(String step) throws Exception {
+  void anErrorInAStepThatContainsASecretDoesNotRevealTheSecret(String step) throws Exception {
     assertThat(Throwables.getStackTraceAsString(send(step, "hush-hush"))).doesNotContain(MARK);
   }
 
   @ParameterizedTest
   @CsvSource({"${provider.path}/a, v2/shop/a", "{{provider.path}}, v2/shop", "${NO_SUCH:b}, b"})
-  void aVariableCanReferToOtherSettings(String value, String resolved) {
+  void anEnvironmentVariableCanReferToOtherSettings(String value, String resolved) {
     variables.put("SHOP_PATH", value);
     assertThat(camel.resolvePropertyPlaceholders("{{shop.path}}")).isEqualTo(resolved);
   }
@@ -173,7 +174,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void variablesThatAreWrittenForAUrlKeepTheirMeaning() {
+  void environmentVariablesThatHoldPartsOfAUrlAreNotEncodedAgain() {
     variables.putAll(Map.of("SHOP_KEY", "a%40b", "SHOP_QUERY", "b=1&c=2", "TOKEN_PATH", "/t"));
     call(CHARGE + "{{token.path}}?a={{shop.key}}&{{shop.query}}", Map.of());
     assertThat(request().path()).isEqualTo("/charges/t?a=a%40b&b=1&c=2");
@@ -187,7 +188,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void anIdempotencyKeyInTheBodyKeepsItsLineBreakButTheSecretBesideItDoesNot() {
+  void aTrailingLineBreakIsRemovedFromASecretInTheBodyButNotFromAnIdempotencyKey() {
     variables.putAll(Map.of("SHOP_NAME", "a\n", "SHOP_KEY", "b\n"));
 
     call(
@@ -209,12 +210,12 @@ class RandomSecretsTest extends CallRouteFixture {
     assertThat(received()).contains("a+b");
   }
 
-  /** Returns the error, or null. */
+  /** Runs the call with the secret, and returns the error, or null if the call succeeds. */
   private Throwable send(String steps, String secret) throws Exception {
     variables.put("PROVIDER_PASSWORD", secret);
     camel.getEndpointRegistry().clear();
     provider.reset();
-    // Each secret gets a new client, and the provider keeps only so many idle connections.
+    // Close each connection: every secret gets a new client, and the provider limits idle ones.
     provider.answerWith(
         request ->
             request.path().endsWith("/proxied")

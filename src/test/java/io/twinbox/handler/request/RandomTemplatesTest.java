@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Builds requests from random pieces, and fills them with awkward text. What the service parses
- * must have the template's structure. For other seeds, add {@code -Dseeds=1-1000}.
+ * Builds random request templates, and fills them with special characters, which must not change
+ * the structure of the request. For other seeds, add {@code -Dseeds=1-1000}.
  */
 class RandomTemplatesTest extends CallRouteFixture {
 
@@ -70,7 +70,7 @@ class RandomTemplatesTest extends CallRouteFixture {
           "😀",
           "a");
 
-  /** A template, and what the service must read in its place for a value. */
+  /** A piece of a template, and what the service must parse from it for a given value. */
   private record Part<T>(String template, Function<String, T> expected) {}
 
   private Random random;
@@ -84,7 +84,7 @@ class RandomTemplatesTest extends CallRouteFixture {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void theServiceGetsTheTemplatesStructure(long seed) throws IOException {
+  void specialCharactersInValuesDoNotChangeTheStructureOfARequest(long seed) throws IOException {
     random = new Random(seed);
     steps = new ArrayList<>(List.of(Map.of("unmarshal", Map.of("json", Map.of()))));
     Part<Object> json = object(3);
@@ -195,7 +195,7 @@ class RandomTemplatesTest extends CallRouteFixture {
     };
   }
 
-  /** Returns the template itself, or the place where a step has put it. */
+  /** Returns, at random, the template itself or an expression that reads a stored copy of it. */
   private String keep(String template) throws IOException {
     return random.nextBoolean() ? template : store(template);
   }

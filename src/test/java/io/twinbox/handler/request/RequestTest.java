@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The service gets what the route means: the recipes of docs/write-a-request.md, and the sample.
- */
+/** Tests the requests that the examples in docs/write-a-request.md and topics/charges send. */
 class RequestTest extends CallRouteFixture {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -60,7 +58,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void theSampleChargesOnceAtStripeWithAKeyThatNamesItsPurpose() {
+  void theSampleRouteChargesOnceAtStripeWithASuffixedIdempotencyKey() {
     loadSample("pm_card_visa");
     String response = run("INV-1", Map.of(), false);
 
@@ -81,7 +79,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void theSampleHasADeclinedCardAsItsResultAfterOneRequest() {
+  void theSampleRouteReturnsACardDeclineAsItsResultWithoutRetrying() {
     loadSample("pm_card_visa_chargeDeclined");
     assertThat(run("INV-1", Map.of(), false)).contains("generic_decline");
     assertThat(provider.requests()).hasSize(1);
@@ -89,7 +87,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void theDocsShowTheSample() {
+  void theDocsContainTheCurrentFilesOfTheChargesSample() {
     assertThat(TopicFile.read(Path.of("docs/call-an-external-service.md")))
         .contains(TopicFile.read(Path.of("topics/charges/call.camel.yaml")))
         .contains(TopicFile.read(Path.of("topics/charges/store-charge.sql")));
@@ -116,7 +114,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void constantsAreStringsAndMissingFieldsAreNull() {
+  void inAMapBodyConstantsAreStringsAndMissingFieldsAreNull() {
     String body =
         "- setBody:\n    simple: ${map(a,1,b,'x, y',c,${body[none]},d,%s,e,%s)}\n"
             .formatted(recipe("${long:val(3)}"), recipe("${minorUnits(${body[total]}, 2)}"));
@@ -130,7 +128,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void amountsAreConvertedExactlyOrNotAtAll() {
+  void amountsAreConvertedToMinorUnitsExactlyOrRejected() {
     load(
         UNMARSHAL
             + "- setBody:\n    simple: ${minorUnits(${body[0]}, ${body[1]})} units\n"
@@ -171,7 +169,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void anyTextArrivesAsItIsWhereverItIsPut() throws IOException {
+  void anyTextArrivesUnchangedInAPathAQueryAFormAndJson() throws IOException {
     load(
         UNMARSHAL
             + "- setVariable: {name: v, simple: '${body[email]}'}\n"
@@ -237,7 +235,8 @@ class RequestTest extends CallRouteFixture {
           Path  | simple: '/c/${header.none} ?: ${header.v}'        | a/b     | /c/a%2Fb
           Query | simple: '${header.v}'                             | a=1&b=2 | ?a=1&b=2
           """)
-  void onlyValuesAreEncodedInAUrl(String header, String expression, String value, String url) {
+  void insertedValuesAreUrlEncodedButTheFixedPartsOfAUrlAreNot(
+      String header, String expression, String value, String url) {
     call(
         "- setHeader: {name: CamelHttp%s, %s}\n%s".formatted(header, expression, CHARGE),
         Map.of("v", value));
@@ -245,7 +244,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void hawtioShowsAnEncodedExpressionAsItIsWritten() throws Exception {
+  void theRouteDumpForHawtioShowsTheOriginalExpressionOfAnEncodedPath() throws Exception {
     load("- setHeader: {name: CamelHttpPath, simple: '/c/${header.id}'}\n" + CHARGE);
     RouteDefinition route = ((ModelCamelContext) camel).getRouteDefinitions().get(1);
     assertThat(PluginHelper.getModelToXMLDumper(camel).dumpModelAsXml(camel, route))
@@ -264,7 +263,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void differentKeysStayDifferentAndThoseThatArrivedIntactStayTheSame() {
+  void idempotencyKeysStayDistinctInHeadersAndValidHeaderValuesAreSentUnchanged() {
     load(
         step("setHeader: {name: PayPal-Request-Id, simple: \"${header.Idempotency-Key}\"}")
             + step("setHeader: {name: X-Type, simple: \"${header.type}\"}")
@@ -284,7 +283,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aLookupsResponseCanBeUsedInTheNextRequest() {
+  void theResponseToAGetCanBeUsedInTheNextRequest() {
     payload = "{\"email\": \"a+b@example.com\", \"total\": \"1.50\"}";
     provider.answerWith(request -> new Answer(200, "{\"id\": \"cus_1\"}"));
     assertThat(load(stepsUnder("Look something up first"))).isEmpty();
@@ -351,7 +350,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aResponseThatTheRouteHasWorkedOnIsSentOn() {
+  void aResponseThatTheRouteHasProcessedBecomesTheBodyOfTheNextRequest() {
     provider.answerWith(request -> new Answer(200, "{\"id\": 1}"));
     call(
         """
@@ -370,7 +369,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void eachKeyIsTheIdAndOneSuffix() {
+  void idempotencyKeySuffixesDoNotAccumulateOverSeveralRequests() {
     assertThat(load(stepsUnder("Several requests"))).isEmpty();
     run();
     assertThat(provider.requests())
@@ -379,7 +378,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void instalmentsWithTheirOwnKeysAreAllCharged() {
+  void instalmentsWithDistinctIdempotencyKeysAreAllCharged() {
     payload = INSTALMENTS;
     assertThat(load(stepsUnder("One request for each item"))).isEmpty();
     assertThat(run("INV-1", Map.of(), false)).startsWith("{\"instalments\"");
@@ -394,7 +393,7 @@ class RequestTest extends CallRouteFixture {
           setHeader: {name: PayPal-Request-Id, simple: "${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}"}
           setBody: {simple: "${map(idempotency_key, ${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex})}"}
           """)
-  void aServiceMayHaveItsKeyElsewhere(String step) {
+  void theIdempotencyKeyCanBeSentInAnotherHeaderOrInTheBody(String step) {
     payload = INSTALMENTS;
     assertThat(load(split(step))).isEmpty();
     run();
@@ -402,7 +401,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void squareGetsItsKeyInTheBodyAsItIs() {
+  void anIdempotencyKeyInTheBodyIsSentUnchanged() {
     String field = "idempotency_key, ${header.Idempotency-Key}";
     assertThat(TopicFile.read(Path.of("docs/call-an-external-service.md"))).contains(field);
     load("- setBody: {simple: '${map(%s)}'}\n%s".formatted(field, CHARGE));
@@ -411,7 +410,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void instalmentsWithOneKeyAreRejectedEvenIfTheRouteCatchesErrors() {
+  void instalmentsThatShareAnIdempotencyKeyAreRejectedEvenIfTheRouteCatchesErrors() {
     payload = INSTALMENTS;
     String caught =
         """
@@ -445,7 +444,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void requestsToDifferentPathsWithOneKeyRunWithAWarning() {
+  void requestsToDifferentPathsWithTheSameIdempotencyKeyRunWithAWarning() {
     assertThat(load("- to: PROVIDER/orders\n" + CHARGE))
         .singleElement()
         .returns(5, Finding::line)
@@ -501,7 +500,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRequestThatSeemsToRelyOnTheOneBeforeItGetsAWarning() {
+  void aRequestThatSeemsToExpectThePreviousResponseOrPathGetsAWarning() {
     String lookup = "- to: PROVIDER/customers?httpMethod=GET\n";
     assertThat(load(lookup + CHARGE))
         .singleElement()
@@ -520,7 +519,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void requestsInDifferentBranchesAreNotCompared() {
+  void requestsInAlternativeBranchesGetNoWarningsMeantForConsecutiveRequests() {
     assertThat(
             load(
                 """

@@ -17,15 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A message's value stays a value, however the route builds its request. */
 class RequestValuesTest extends CallRouteFixture {
 
   private static final String MAIL = TopicFile.read(Path.of("docs/send-email.md"));
 
   /**
-   * Steps are separated by " ;; ". "a := T" sets the variable a, "body := T" the body, and a name
-   * in upper case a header. Anything else is YAML. $V is the event's field, and $A and $B are
-   * variables.
+   * Expands a shorthand into YAML steps. " ;; " separates steps. "a := T" sets the variable a,
+   * "body := T" the body, and a capitalised name a header. Anything else is YAML. $V is the
+   * payload's field v, and $A and $B are the variables a and b.
    */
   private static String route(String steps) {
     return Stream.of(steps.split(" ;; ", -1))
@@ -97,11 +96,11 @@ class RequestValuesTest extends CallRouteFixture {
           body := {"text": "Owed: $V"}                              | 0.00000025 | {"text": "Owed: 0.00000025"}
           body := Owed: $V${val(--)}                                | 0.00000025 | Owed: 0.00000025--
           """)
-  void aValueIsEscapedOnceForItsPlace(String steps, String value, String body) {
+  void aValueIsEscapedExactlyOnceForTheFormatAroundIt(String steps, String value, String body) {
     assertThat(send(steps, value).body()).isEqualTo(body);
   }
 
-  /** Each of these is what 0.6.0 sends. */
+  /** The expected bodies are the ones that version 0.6.0 sends. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -128,7 +127,7 @@ class RequestValuesTest extends CallRouteFixture {
           setHeader: {name: CamelHttpN, simple: '$V'} ;; body := ${map(a, ${header.CamelHttpN}, b, ${env.NONE})} | 1 | {"a":1,"b":null}
           Content-Type := text/plain ;; body := [$V]                 | "a\\"" | [a"]
           """)
-  void aBodyThatWasRightStaysTheSame(String steps, String value, String body) {
+  void aBodyThatAnOlderVersionSentCorrectlyIsUnchanged(String steps, String value, String body) {
     assertThat(send(steps, value).body()).isEqualTo(body);
   }
 
@@ -149,7 +148,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void jsonIsEscapedInAHeaderAndNotInAKey() {
+  void valuesInJsonAreEscapedInAHeaderButNotInTheIdempotencyKey() {
     Request request =
         send(
             "a := {\"a\": \"$V\"} ;; X-Arg := {\"a\": \"$V\"} ;; Idempotency-Key := $A ;; body := $A",
@@ -160,7 +159,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void aTemplateKeepsItsPiecesInAnotherRoute() {
+  void valuesAreEscapedInATemplateThatAnotherRouteHasBuilt() {
     payload = "\"";
     provider.answerWith(request -> new Answer(200, "{}"));
     loadFile(
@@ -174,13 +173,13 @@ class RequestValuesTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"body := {\"a\": \"$V\"}", "a := {\"a\": \"$V\"} ;; body := $A"})
-  void aBodyThatAKeyIsMadeOfKeepsTheExponentOfANumber(String steps) {
+  void aNumberKeepsItsScientificNotationInABodyThatTheIdempotencyKeyIsDerivedFrom(String steps) {
     assertThat(send(steps + " ;; Idempotency-Key := k/${body}", "0.00000025").key())
         .isEqualTo("k/{\"a\": \"2.5E-7\"}");
   }
 
   @Test
-  void aKeyKeepsTheExponentOfANumber() {
+  void aNumberKeepsItsScientificNotationInAnIdempotencyKey() {
     assertThat(send("a := k/$V ;; Idempotency-Key := $A", "0.00000025").key())
         .isEqualTo("k/2.5E-7");
   }
@@ -230,7 +229,7 @@ class RequestValuesTest extends CallRouteFixture {
           a := Order $V ;; body := {"a": "${uppercase($A)}"}      |
           a := {"a": "$V"} ;; Idempotency-Key := ${hash($A)} ;; body := $A |
           """)
-  void checkNotesWhatTwinboxCannotEscape(String steps, String note) {
+  void checkReportsTemplatesWhoseValuesCannotBeEscaped(String steps, String note) {
     assertThat(load(route(steps)))
         .hasSize(note == null ? 0 : 1)
         .allMatch(Finding::isNote)
@@ -238,7 +237,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void aMailCanLinkToAnApp() {
+  void anHtmlMailCanContainALinkWithAnAppsUrlScheme() {
     String whole = "<a href=\"${html(${body[link]})}\">";
     assertThat(MAIL).contains(whole);
     String parts = MAIL.split("## Link to an app\n")[1].split("```(html\n)?")[1].strip();
@@ -252,7 +251,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void aMailCanHaveARowForEachLine() throws IOException {
+  void anHtmlMailCanHaveATableRowForEachLineItem() throws IOException {
     String line = "{\"name\": \"A & <B>\", \"amount\": 1.50}";
     payload =
         "{\"email\": \"a@b.de\", \"lines\": [%s%s]}".formatted((line + ",").repeat(499), line);

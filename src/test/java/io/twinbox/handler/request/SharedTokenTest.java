@@ -26,7 +26,7 @@ class SharedTokenTest {
   @CsvSource(
       delimiter = '|',
       value = {"200 | [0, 40, 80]", "401 | [0, 1, 3, 7, 15, 31, 63]"})
-  void aTokenIsRenewedBeforeItExpiresOrWithGrowingPauses(int status, String seconds)
+  void aTokenIsRenewedBeforeItExpiresAndWithBackoffAfterA401(int status, String seconds)
       throws IOException {
     for (; now.getEpochSecond() < 100; now = now.plusMillis(100)) {
       token.answered(token.get(this::fetch), status);
@@ -35,7 +35,7 @@ class SharedTokenTest {
   }
 
   @Test
-  void thePauseGrowsToTenMinutesIfEveryTokenIsRefused() throws IOException {
+  void theBackoffGrowsToTenMinutesIfEveryTokenIsRefused() throws IOException {
     for (; now.getEpochSecond() < 2400; now = now.plusSeconds(1)) {
       token.answered(token.get(this::fetch), 401);
     }
@@ -51,7 +51,7 @@ class SharedTokenTest {
   }
 
   @Test
-  void aLateRefusalOfTheOldTokenLeavesTheNewOne() throws IOException {
+  void aLate401ForTheOldTokenDoesNotInvalidateTheNewToken() throws IOException {
     String old = token.get(this::fetch);
     for (int i = 0; i < 3; i++) {
       now = now.plusSeconds(10);
@@ -62,7 +62,7 @@ class SharedTokenTest {
   }
 
   @Test
-  void aFailedFetchIsSharedAndNotQuoted() {
+  void aFailedTokenFetchIsCachedAndItsErrorOmitsTheResponseBody() {
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> token.get(() -> "secret" + fetch()))
           .hasMessageEndingWith("is not JSON")

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A template gives the same request from a file as inline, and its values stay text. */
+/** Tests that templates escape their values, and work the same from a file as inline. */
 class TemplateTest extends CallRouteFixture {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,9 +31,8 @@ class TemplateTest extends CallRouteFixture {
   private static final String ESCAPED = "Müller &amp; Söhne &lt;&quot;Einkauf&quot;&gt;\\";
 
   /**
-   * Returns the request, which must be the same whether TEXT is the template or names its file.
-   *
-   * @param steps separated by commas
+   * Runs the comma-separated steps twice, with the placeholder TEXT as the inline template and as a
+   * reference to its file. Asserts that both requests are equal, and returns the request.
    */
   private Request send(String steps, String template, String value) throws IOException {
     payload = JSON.writeValueAsString(Map.of("v", value));
@@ -71,8 +70,8 @@ class TemplateTest extends CallRouteFixture {
           {choice: {when: [{simple: TEXT, steps: [{setBody: {constant: matched}}]}]}} | ${body[v]} != '{{provider.path}}' && 'v2/shop' == '{{provider.path}}' | matched
           {filter: {simple: TEXT, steps: [{setBody: {constant: matched}}]}}           | 'v2/shop' == '{{provider.path}}' | matched
           """)
-  void aFileActsAsItsTextWouldInline(String steps, String template, String body)
-      throws IOException {
+  void aTemplateFileGivesTheSameRequestAsAnInlineTemplate(
+      String steps, String template, String body) throws IOException {
     String all = steps.replace("FORM", FORM).replace("SEND", "{setBody: {variable: a}}");
     assertThat(send(all, template, "24\" & ä").body()).isEqualTo(body);
   }
@@ -83,7 +82,7 @@ class TemplateTest extends CallRouteFixture {
         "{setHeader: {name: CamelHttpPath, simple: TEXT}}",
         "{setHeaders: {headers: [{name: CamelHttpPath, simple: TEXT}]}}"
       })
-  void aPathFromAFileIsEncoded(String step) throws IOException {
+  void valuesInAUrlPathFromATemplateFileAreEncoded(String step) throws IOException {
     assertThat(send(step, "/a/${body[v]}", "2026/17").path()).isEqualTo("/send/a/2026%2F17");
   }
 
@@ -95,7 +94,8 @@ class TemplateTest extends CallRouteFixture {
         "{uri: language, parameters: {languageName: simple, resourceUri: 'file:FILE'}}",
         "'language:simple:{\"item\":\"${body[v]}\"}'"
       })
-  void aLanguageStepEscapesAndReadsItsFileWhenItIsLoaded(String uri) throws IOException {
+  void aLanguageEndpointEscapesValuesAndReadsItsFileWhenTheRouteIsLoaded(String uri)
+      throws IOException {
     Path file = topicDir.resolve("request.json");
     payload = "{\"v\": \"24\\\" ä\"}";
     for (String name : new String[] {"old", "item"}) {
@@ -134,7 +134,7 @@ class TemplateTest extends CallRouteFixture {
           Dear VALUE <b@example.com>           | A & <B>               | A & <B>
           <message><body>VALUE</body></message> | <![CDATA[&]]>        | <![CDATA[&]]>
           """)
-  void aValueStaysTextInHtmlAndOtherTextsAreUnchanged(String text, String value, String sent)
+  void valuesAreEscapedInHtmlButNotInPlainTextOrXml(String text, String value, String sent)
       throws IOException {
     assertThat(send("{setBody: {simple: TEXT}}", text.replace("VALUE", "${body[v]}"), value).body())
         .isEqualTo(text.replace("VALUE", sent));
@@ -172,14 +172,14 @@ class TemplateTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyAValueThatTheTemplateCallsHtmlIsNotEscaped() throws IOException {
+  void onlyAValueWrappedInTheHtmlFunctionIsNotEscaped() throws IOException {
     String template = "<div>${html(${body[v]})} ${body[v]}</div>";
     assertThat(send("{setBody: {simple: TEXT}}", template, "<b>a, b</b>").body())
         .isEqualTo("<div><b>a, b</b> &lt;b&gt;a, b&lt;/b&gt;</div>");
   }
 
   @Test
-  void aSettingCanStandBesideDoubleBraces() throws IOException {
+  void aSettingIsResolvedInATemplateWhoseCssContainsDoubleBraces() throws IOException {
     String template = "<style>@media print{p{a:b}}</style>${properties:provider.path}";
     assertThat(send("{setBody: {simple: TEXT}}", template, "").body())
         .isEqualTo("<style>@media print{p{a:b}}</style>v2/shop");
@@ -187,7 +187,8 @@ class TemplateTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "constant"})
-  void aFileKeepsPlaceholdersThatAreNoSettings(String language) throws IOException {
+  void placeholdersThatAreNotSettingsStayUnchangedInATemplateFile(String language)
+      throws IOException {
     String text = "{\"a\": {\"b\": \"{{#if x}}{{ name }}{{/if}} {{{raw}}}\"}}";
     Path file = Files.writeString(topicDir.resolve("template"), text);
     assertThat(send("{setBody: {%s: 'resource:file:%s'}}".formatted(language, file)).body())
@@ -195,7 +196,7 @@ class TemplateTest extends CallRouteFixture {
   }
 
   @Test
-  void aBackslashKeepsAServicesOwnPlaceholder() throws IOException {
+  void aPlaceholderEscapedWithBackslashesIsSentLiterally() throws IOException {
     assertThat(send("{setBody: {simple: TEXT}}", "<p>${body[v]} \\{{name\\}}</p>", "a").body())
         .isEqualTo("<p>a {{name}}</p>");
   }
@@ -214,7 +215,8 @@ class TemplateTest extends CallRouteFixture {
           to: 'language:simple:FILE.bak'  | <p>                    | mail.html.bak does not exist
           setBody: {simple: 'FILE${body}'} | <p>                   | warning: handle.camel.yaml:3: the message chooses this file
           """)
-  void checkReportsMistakesInAFile(String step, String text, String mistake, @TempDir Path folder)
+  void checkReportsMistakesInATemplateFile(
+      String step, String text, String mistake, @TempDir Path folder)
       throws IOException, SQLException {
     Path file = Files.writeString(folder.resolve("mail.html"), text.replace(';', '\n'), ISO_8859_1);
     Files.writeString(folder.resolve("topic.properties"), "topic.name=a\nsubscription.name=abc");
