@@ -1,6 +1,6 @@
 - route:
     id: attempt
-    description: Applies a fresh or stored message, or stores it if it fails or has to wait
+    description: Applies a message, or stores it for a later attempt if it fails or has to wait
     streamCache: false
     from:
       id: attempt-call
@@ -11,18 +11,18 @@
             steps:
               - process:
                   id: attempt-memory
-                  description: A message that may not fit into memory is stored first, so that it can crash only one process
+                  description: Stores a message that may not fit into memory before applying it, so that it can crash only one process
                   ref: messageMemory
               - filter:
                   id: attempt-has-call
-                  description: If the consumer has a call.camel.yaml
+                  description: Runs the nested step only if the consumer has a call.camel.yaml
                   expression:
                     ref:
                       expression: callBeforeTransaction
                   steps:
                     - process:
                         id: attempt-answer
-                        description: Calls the external service through direct:call, unless its response is known, and waits for a free transaction
+                        description: Calls the external service through direct:call, unless the response is known, and waits until a transaction may begin
                         ref: callBeforeTransaction
               - to:
                   id: attempt-apply
@@ -37,5 +37,5 @@
                 steps:
                   - process:
                       id: attempt-store
-                      description: Sends the message to direct:dead-letter until it is stored. In a shared transaction, throws the failure instead
+                      description: Stores the failed message through direct:dead-letter, with retries. Rethrows the failure if a batch shares the transaction
                       ref: deadLetters

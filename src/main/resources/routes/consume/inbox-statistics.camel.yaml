@@ -1,6 +1,6 @@
 - route:
     id: inbox-statistics
-    description: Keeps a burst of stored messages from slowing down all others
+    description: Updates PostgreSQL's planner statistics, so that a burst of stored messages does not slow down the consumer
     from:
       id: inbox-statistics-poll
       uri: scheduler

@@ -1,9 +1,9 @@
 - route:
     id: replay
-    description: Tries stored messages again when they are due or an operator wants it
+    description: Retries stored messages when their backoff has ended or an operator replays them
     note: >-
-      A stored message is deleted in the transaction of the effect. That transaction
-      also takes the next one of its ordering key. The poll strategy waits until there is reason to look, and for a turn.
+      The transaction that applies a stored message also deletes it, and claims the next message with the same ordering key. The
+      poll strategy waits until a message may be due and the consumer has capacity for it.
     from:
       id: replay-poll
       uri: scheduler
@@ -18,6 +18,6 @@
             uri: sql:classpath:sql/consume/take.sql
         - bean:
             id: replay-attempt
-            description: Sends each to direct:attempt, on the threads that apply fresh messages, too
+            description: Sends each stored message to direct:attempt, on the threads that also apply new messages
             ref: storedMessages
             method: start

@@ -1,6 +1,6 @@
 - route:
     id: wake
-    description: Wakes stored messages that should have been woken, for example after a restore
+    description: Schedules stored messages that are still held back although no earlier message is left, for example after a restore
     from:
       id: wake-poll
       uri: scheduler

@@ -1,7 +1,7 @@
 - route:
     id: dispatch-ordered
     description: Publishes events with an ordering key, in the order of the outbox
-    note: The poll strategy waits until the next claim is due. To stop publishing, use the operation pause.
+    note: The poll strategy decides when to poll the outbox next. To stop publishing, use the operation pause.
     from:
       id: dispatch-ordered-poll
       uri: scheduler
@@ -31,7 +31,7 @@
                     parametersCount: 7
               - setVariable:
                   id: dispatch-ordered-last-key
-                  description: The next claim goes on with the keys after this one
+                  description: Remembers the last ordering key of this batch, so that the next batch starts after that key
                   name: global:lastKey
                   expression:
                     simple:

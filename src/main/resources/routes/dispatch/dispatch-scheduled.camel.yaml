@@ -1,7 +1,7 @@
 - route:
     id: dispatch-scheduled
     description: Moves the events of outbox_schedule into the outbox when they are due
-    note: It waits while dispatch is paused or the database is held.
+    note: No events are moved while dispatch is paused, or while the database is on hold after a restore.
     from:
       id: dispatch-scheduled-poll
       uri: scheduler
@@ -19,7 +19,7 @@
               outputType: SelectOne
         - setProperty:
             id: dispatch-scheduled-go-on
-            description: After a full batch, the next one follows at once
+            description: Polls again immediately if the batch was full
             name: CamelSchedulerPolledMessages
             expression:
               simple:

@@ -1,7 +1,7 @@
 - route:
     id: dispatch
     description: Publishes events without an ordering key
-    note: The poll strategy waits until the next claim is due. To stop publishing, use the operation pause.
+    note: The poll strategy decides when to poll the outbox next. To stop publishing, use the operation pause.
     from:
       id: dispatch-poll
       uri: scheduler

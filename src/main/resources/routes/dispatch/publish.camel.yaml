@@ -17,7 +17,7 @@
             steps:
               - to:
                   id: publish-read
-                  description: Without parametersCount, Camel asks the driver for it each time, and payloads are transferred as text
+                  description: Reads the claimed events. Without parametersCount, Camel would query metadata each time, and get payloads as text
                   uri: sql:classpath:sql/dispatch/read-events.sql
                   parameters:
                     parametersCount: 1
@@ -29,7 +29,7 @@
                   method: adjust
               - to:
                   id: publish-send
-                  description: Returns which events Pub/Sub accepted and which it rejected; fails if it did neither
+                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if no event has either result
                   uri: google-pubsub
                   parameters:
                     projectId: "{{google.cloud.project}}"

@@ -1,6 +1,6 @@
 - route:
     id: retention
-    description: Deletes the payloads of the topic's events and messages that were published or discarded longer ago than the retention
+    description: Deletes the payloads of published events and of discarded events and messages when their retention period is over
     from:
       id: retention-poll
       uri: scheduler
@@ -27,7 +27,7 @@
               template.queryTimeout: 30
         - setProperty:
             id: retention-go-on
-            description: The next batch follows without a pause until nothing is left to delete
+            description: Polls again immediately until no expired payload is left to delete
             name: CamelSchedulerPolledMessages
             expression:
               simple:

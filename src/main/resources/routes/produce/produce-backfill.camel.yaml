@@ -1,9 +1,9 @@
 - route:
     id: produce-backfill
-    description: Runs produce step by step until the whole range is in the outbox
+    description: Runs the route produce for one part of the backfill's time range after another, until all events are in the outbox
     note: >-
-      Each finished step moves the backfill's own watermark, so a backfill that was interrupted continues after it. One that is
-      complete starts from the beginning.
+      A backfill saves its own watermark after each part of its time range, so an interrupted backfill resumes from there. Repeating
+      a completed backfill reads the whole time range again.
     from:
       id: produce-backfill-call
       uri: direct:produce-backfill

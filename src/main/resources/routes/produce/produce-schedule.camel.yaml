@@ -1,6 +1,6 @@
 - route:
     id: produce-schedule
-    description: Runs produce at an interval; without one, the process runs it once and ends
+    description: Runs the route produce every twinbox.produce.interval. If no interval is set, the process runs produce once and exits
     precondition: "'{{twinbox.produce.interval}}' != '' && '{{twinbox.produce.interval}}' != 'schedule'"
     from:
       id: produce-schedule-poll

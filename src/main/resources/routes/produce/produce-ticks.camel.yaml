@@ -1,6 +1,6 @@
 - route:
     id: produce-ticks
-    description: Runs produce once for each tick of the topic's schedule, among all processes
+    description: Runs the route produce at each time of the topic's schedule, in only one of the processes
     precondition: "'{{twinbox.produce.interval}}' == 'schedule'"
     from:
       id: produce-ticks-poll
@@ -12,6 +12,6 @@
       steps:
         - bean:
             id: produce-ticks-run
-            description: Calls direct:produce while it holds the lease of sql/ticks/claim.sql
+            description: Calls direct:produce if a run is due, and holds a lease (sql/ticks/claim.sql) to keep other processes out
             ref: produceTicks
             method: "runIfDue(${ref:producerTemplate}, ${ref:producePause})"

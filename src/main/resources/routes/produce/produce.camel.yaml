@@ -2,15 +2,15 @@
     id: produce
     description: Copies new rows of the topic's query from BigQuery into the outbox
     note: >-
-      Rows are committed page by page, and the watermark moves after the last one. A run that fails or dies is simply run
-      again: it reads the same rows, and event ids are computed from the rows, so no event is queued twice.
+      Rows are committed page by page, and the watermark moves after the last page. A failed run is safe to repeat: it reads the
+      same rows, and event ids are computed from the rows, so no event is emitted twice.
     from:
       id: produce-call
       uri: direct:produce
       steps:
         - to:
             id: produce-start-run
-            description: Returns the time range to read and the cost limit; nothing when a backfill is complete
+            description: Returns the time range to read and the cost limit, or no row if a backfill is complete
             uri: sql:classpath:sql/produce/start-run.sql
             parameters:
               outputType: SelectOne
@@ -26,17 +26,17 @@
                   steps:
                     - to:
                         id: produce-query
-                        description: A dry run checks price and columns before the query costs anything
+                        description: Runs the query in BigQuery, after a free dry run has checked its cost and columns
                         uri: google-bigquery-sql:{{google.cloud.project}}:file:{{twinbox.topic-dir}}/query.sql
                         variableSend: run
                         variableReceive: pages
                     - bean:
                         id: produce-limit-events
-                        description: Fails the run if it would queue more than twinbox.produce.max-events
+                        description: Fails the run if it would emit more events than twinbox.produce.max-events allows
                         ref: eventLimit
                     - loop:
                         id: produce-pages
-                        description: Not split, which would read the remaining pages after a failure
+                        description: Loops over the pages of the result. A split step would keep reading pages after a failure
                         doWhile: true
                         expression:
                           simple:
@@ -65,7 +65,7 @@
                     steps:
                       - to:
                           id: produce-finish-run
-                          description: Records the outcome, also of a run that failed
+                          description: Records the outcome of the run, even if the run failed
                           uri: sql:classpath:sql/produce/finish-run.sql
                           parameters:
                             outputType: SelectOne

@@ -13,9 +13,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * The rules that a folder has opted into with twinbox.edition. Since 0.7, a setting that can cost
- * money has no default. Since 0.9, several mistakes that would be silent fail. A folder of an
- * earlier edition behaves as before, and gets notes.
+ * The stricter rules that a topic or consumer opts into with twinbox.edition. Edition 0.7 requires
+ * explicit values for settings that can cost money. Edition 0.9 turns several silent mistakes into
+ * errors. With an earlier edition, a violation is only reported as a note.
  */
 public final class Edition {
 
@@ -24,39 +24,43 @@ public final class Edition {
   public static final String V0_7 = "0.7";
   public static final String V0_9 = "0.9";
 
-  /** Only the local run has this setting, which is the address of its stand-in. */
+  /** The setting with the stand-in service's URL. Only the command `twinbox run` sets it. */
   public static final String STAND_IN = "local-run.stand-in";
 
   public static final String ALLOWED_HOSTS = "local-run.allowed-hosts";
 
-  /** The one setting that consumers of different services all have. */
+  /** The setting for an external service's URL. Its name is the same in all consumers. */
   public static final String PROVIDER = "provider.url";
 
   /**
-   * The source with the variables that serve gives to one folder. Spring reads a source's names as
-   * variables only if its name has this ending.
+   * The name of the property source with the environment variables that `serve` gives to one
+   * folder. Spring maps names like A_B to a.b only if the source's name ends in
+   * "-systemEnvironment".
    */
   public static final String OWN_VARIABLES = "own-systemEnvironment";
 
   private Edition() {}
 
-  /** Whether {@link #ownVariable} overrides a setting, as it does in serve. */
+  /**
+   * Returns whether environment variables with the folder's name as a prefix, such as
+   * MAIL_PROVIDER_URL, override its settings. The command `serve` enables this.
+   */
   public static boolean hasOwnVariables(Environment settings) {
     return ((ConfigurableEnvironment) settings).getPropertySources().contains(OWN_VARIABLES);
   }
 
-  /** Whether an edition's rules apply. No variable or option lowers a folder's 0.9. */
+  /** Returns whether an edition's rules apply. Edition 0.9 in a file cannot be overridden. */
   public static boolean includes(Environment settings, String edition) {
     return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))
         || TopicSettings.inFiles(settings, SETTING).equals(Optional.of(V0_9));
   }
 
-  /** Whether a missing setting stops the process. In the local run, nothing costs money. */
+  /** Returns whether cost-related settings are required. A local run is free, so it is exempt. */
   public static boolean requiresSettings(Environment settings) {
     return includes(settings, V0_7) && !settings.containsProperty(STAND_IN);
   }
 
-  /** Says what edition 0.9 would change for the folder's call and its query. */
+  /** Returns notes on how edition 0.9 would change the folder's external call and its query. */
   public static Stream<Finding> changes(Environment settings) {
     Path dir = TopicSettings.folder(settings);
     boolean hasLimit = Folders.hasQuery(dir) && isSet(settings, "twinbox.produce.max-events");
@@ -70,7 +74,7 @@ public final class Edition {
         .map(Finding::asNoteInEveryEdition);
   }
 
-  /** Reports a query for which nobody has chosen where it starts. */
+  /** Returns a finding if the folder has a query but no start time (twinbox.produce.from). */
   public static Optional<Finding> missingStart(Environment settings) {
     return unlessSet(
         Folders.hasQuery(TopicSettings.folder(settings)),
@@ -81,7 +85,7 @@ public final class Edition {
         "twinbox.produce.first-watermark");
   }
 
-  /** Reports a call for which nobody has said whether it is safe to repeat. */
+  /** Returns a finding if the consumer has a call but lacks twinbox.consume.repeat-call. */
   public static Optional<Finding> missingRepeatCall(Environment settings) {
     return unlessSet(
         Folders.hasCall(TopicSettings.folder(settings)),
@@ -91,7 +95,7 @@ public final class Edition {
         "twinbox.consume.repeat-call");
   }
 
-  /** Reports a provider.url that is not what the folder's own file says. */
+  /** Returns a finding if provider.url comes from a variable that other consumers may share. */
   public static Optional<Finding> sharedProvider(Environment settings) {
     Optional<String> own =
         TopicSettings.inFile(settings, PROVIDER).map(settings::resolvePlaceholders);
@@ -108,7 +112,7 @@ public final class Edition {
                 .formatted(ownVariable(settings, PROVIDER))));
   }
 
-  /** Returns a name for a variable that only this folder uses, such as ORDERS_MAIL_PROVIDER_URL. */
+  /** Returns a setting's folder-specific variable name, such as ORDERS_MAIL_PROVIDER_URL. */
   public static String ownVariable(Environment settings, String setting) {
     String consumer = settings.getProperty("twinbox.consumer", "");
     String owner = consumer.isEmpty() ? Folders.name(TopicSettings.folder(settings)) : consumer;
@@ -127,13 +131,13 @@ public final class Edition {
     return new Finding(file.toString(), 1, problem, remedy).asNote();
   }
 
-  /** Whether the setting has a value from another source than application.properties. */
+  /** Returns whether the setting has a value besides its default in application.properties. */
   public static boolean isSet(Environment settings, String setting) {
     List<String> values = values(settings, setting);
     return values.size() > (SettingNames.hasDefault(setting) ? 1 : 0) && !values.get(0).isEmpty();
   }
 
-  /** Returns each source's value, the effective one first. A variable that is not set stays. */
+  /** Returns the setting's values in order of precedence. Unknown placeholders are kept. */
   private static List<String> values(Environment settings, String setting) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(setting);
     return StreamSupport.stream(ConfigurationPropertySources.get(settings).spliterator(), false)

@@ -13,18 +13,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds values with hidden characters, such as a trailing space.
+ * Finds values of settings with hidden characters, such as a trailing space.
  *
- * <p>Some values are names under which events are stored. Correcting them silently would give
- * existing events another identity, and all of them would take effect again. So the finding says
- * how to write the exact name, in a way that can be seen.
+ * <p>Some values, such as the topic's name, are part of an event's identity. Trimming them silently
+ * would make existing events look new, and they would be applied again. So the finding shows how to
+ * keep the exact name by writing the hidden characters as escapes.
  */
 final class HiddenCharacterCheck {
 
   private static final Set<String> NAME_SETTINGS =
       Set.of("topic.name", "subscription.name", "twinbox.source", "twinbox.consumer");
 
-  /** The other settings that are free text. Numbers and durations are checked by their types. */
+  /** Free-text settings to check besides the names. Numbers and durations fail when parsed. */
   private static final Set<String> TEXT_SETTINGS =
       Set.of(
           "google.cloud.project",
@@ -41,11 +41,7 @@ final class HiddenCharacterCheck {
     return Stream.of(NAME_SETTINGS, TEXT_SETTINGS).flatMap(Set::stream).collect(Collectors.toSet());
   }
 
-  /**
-   * Checks a value in {@code topic.properties}.
-   *
-   * @param written the value as it is in the file, with its escapes
-   */
+  /** Checks a value for hidden characters, given as written in topic.properties, with escapes. */
   static Optional<Finding> check(String file, int line, String name, String written) {
     String visible = written.replaceAll("\\\\([utnrf]|\\W)", "x");
     String problem =
@@ -53,7 +49,7 @@ final class HiddenCharacterCheck {
     if (problem == null || !names().contains(name)) {
       return Optional.empty();
     }
-    // Earlier versions read the file as Latin-1.
+    // Older versions read the file as Latin-1, so decode it that way to get the stored name.
     String old =
         unescape(new String(written.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     String correct = setting(name, clean(unescape(written)));
@@ -68,7 +64,7 @@ final class HiddenCharacterCheck {
                 : "Write `%s`.".formatted(correct)));
   }
 
-  /** Checks the value of an environment variable. */
+  /** Checks the value of an environment variable for hidden characters. */
   static Optional<Finding> check(String name, String value) {
     String problem = problem(name, value);
     if (problem == null) {
@@ -106,7 +102,7 @@ final class HiddenCharacterCheck {
         : null;
   }
 
-  /** Google Cloud shows topics and subscriptions as paths, such as projects/p/topics/invoices. */
+  /** Detects a full path, such as projects/p/topics/invoices, copied from Google Cloud. */
   private static boolean isPath(String name, String value) {
     return name.matches("(topic|subscription)\\.name") && value.contains("/");
   }
@@ -129,7 +125,7 @@ final class HiddenCharacterCheck {
     return properties.getProperty("value");
   }
 
-  /** Returns a line for {@code topic.properties}, with every doubtful character escaped. */
+  /** Formats a name=value line, with Unicode escapes for spaces, quotes and special characters. */
   private static String setting(String name, String value) {
     return name
         + "="

@@ -4,10 +4,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.LoggerFactory;
 
-/** Warns of endpoint options that only Camel's own clients for Google's services would read. */
+/** Warns about options of Camel's Pub/Sub and BigQuery endpoints that Twinbox ignores. */
 public final class IgnoredOptions {
 
-  /** Camel's core applies these, or they say where the endpoint leads. */
+  /** The options that do have an effect: Camel's generic options, and the destination. */
   private static final Set<String> EFFECTIVE =
       Set.of(
           "bridgeErrorHandler",
@@ -19,7 +19,7 @@ public final class IgnoredOptions {
 
   private IgnoredOptions() {}
 
-  /** Logs only the names, because a value may be a secret. */
+  /** Logs the name of each ignored option. Values are left out, because they may be secrets. */
   public static void warn(String component, Set<String> options) {
     Set<String> ignored = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     ignored.addAll(options);

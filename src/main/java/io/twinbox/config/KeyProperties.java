@@ -11,14 +11,14 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 import org.springframework.validation.annotation.Validated;
 
-/** The parts of a message that make up its key. See docs/other-publishers.md. */
+/** Configures which parts of a message form its inbox key. See docs/other-publishers.md. */
 @Validated
 @ConfigurationProperties("twinbox.consume")
 public record KeyProperties(
     @DefaultValue(OUTBOX_ID) @Pattern(regexp = PARTS, message = NO_PARTS) String key,
     @DefaultValue("outbox_id") @NotBlank String keyAttribute) {
 
-  /** The default: the id that dispatch sends along. */
+  /** The default message key: the attribute in which Twinbox publishes the event's id. */
   public static final String OUTBOX_ID = "attributes.outbox_id";
 
   private static final String PART =
@@ -29,7 +29,7 @@ public record KeyProperties(
       "must list attributes.NAME, payload.FIELD or message-id, separated by commas";
   private static final String AMBIGUOUS = "key and key-attribute name different keys; set only key";
 
-  /** For commands, which run without Spring and its validation. */
+  /** Binds and validates the settings for CLI commands, which have no Spring context to do so. */
   public static KeyProperties of(Environment settings) {
     KeyProperties bound = Binder.get(settings).bindOrCreate("twinbox.consume", KeyProperties.class);
     Assert.isTrue(bound.key.matches(PARTS), "twinbox.consume.key " + NO_PARTS);
@@ -37,7 +37,7 @@ public record KeyProperties(
     return bound;
   }
 
-  /** Returns the parts of the key, whichever of the two settings names them. */
+  /** Returns the parts of the message key, from the setting `key` or else `key-attribute`. */
   public List<String> parts() {
     return key.equals(OUTBOX_ID)
         ? List.of("attributes." + keyAttribute)

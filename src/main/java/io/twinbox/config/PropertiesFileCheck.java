@@ -17,10 +17,7 @@ public final class PropertiesFileCheck {
 
   public static final String FILE = "topic.properties";
 
-  /**
-   * @param name empty where a new document begins, which may repeat settings
-   * @param value with its escapes
-   */
+  /** A setting with its raw value. An empty name stands for the document separator #---. */
   private record Setting(int line, String name, String value) {}
 
   private static final Pattern SETTING =
@@ -33,7 +30,7 @@ public final class PropertiesFileCheck {
 
   private PropertiesFileCheck() {}
 
-  /** Replaces the spelling of the environment, such as TOPIC_NAME, by topic.name. */
+  /** Rewrites keys written as environment variables (TOPIC_NAME) to properties (topic.name). */
   static String rename(String text) {
     return VARIABLE
         .matcher(text)
@@ -58,7 +55,7 @@ public final class PropertiesFileCheck {
     return settings;
   }
 
-  /** Returns the last line that sets this setting, or 1. */
+  /** Returns the number of the last line that sets the property, or 1 if no line does. */
   public static int line(Path file, String name) {
     return parse(TopicFile.read(file)).stream()
         .filter(setting -> SettingNames.canonical(setting.name()).equals(name))
@@ -67,7 +64,6 @@ public final class PropertiesFileCheck {
         .orElse(1);
   }
 
-  /** Finds the mistakes in a folder's topic.properties, if it has one. */
   static List<Finding> check(Path topicDir) {
     Path path = topicDir.resolve(FILE);
     if (!Files.exists(path)) {

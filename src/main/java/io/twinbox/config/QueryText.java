@@ -16,21 +16,21 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.PlaceholderResolutionException;
 
 /**
- * A file for BigQuery, with the value of each {{setting}} outside strings and comments. A value
- * always ends up in backticks, so it can only be a name.
+ * A BigQuery SQL file in which each {{setting}} outside strings and comments is replaced by its
+ * value. Values are always quoted in backticks, so they can only be identifiers.
  */
 public final class QueryText {
 
   private static final Pattern SETTING = Pattern.compile("\\{\\{([a-zA-Z][\\w.-]*+)}}");
 
-  /** Such as shop_{{stage}}. */
+  /** Matches an identifier that contains a placeholder, such as shop_{{stage}}. */
   private static final Pattern WORD =
       Pattern.compile("(?<![\\w-])[\\w-]*+(?:" + SETTING + "[\\w-]*+)++");
 
   private static final Pattern NAME = Pattern.compile("\\w++(?:[.:-]\\w++)*+");
   private static final Pattern POSITION = Pattern.compile("(?<=\\.sql:)(\\d+):(\\d+)");
 
-  /** A name that begins at a column of the result, and what it replaced. */
+  /** The position of a substituted identifier, and its length after and before substitution. */
   private record Replacement(int line, int column, int length, int originalLength) {}
 
   private final Path file;
@@ -39,8 +39,9 @@ public final class QueryText {
   private final List<Replacement> replacements = new ArrayList<>();
 
   /**
-   * @param settings ignored if they are those of another folder, such as a consumer's
-   * @throws StartupException if a setting is missing, or is not a name
+   * Reads the file and fills its placeholders, or throws if a value is missing or not an
+   * identifier. If the given settings belong to another folder, the settings of the file's folder
+   * are used.
    */
   public QueryText(Path file, Environment settings) {
     this.file = file;
@@ -87,7 +88,7 @@ public final class QueryText {
     return new SqlText(text, SqlText.Dialect.BIGQUERY).code();
   }
 
-  /** In backticks, the code keeps a name's letters. In strings and comments, it keeps nothing. */
+  /** Finds identifiers with placeholders, also in backticks, but not in strings or comments. */
   private static List<MatchResult> words(String text, String code) {
     StringBuilder uses = new StringBuilder(code);
     for (Matcher use = SETTING.matcher(text); use.find(); ) {
@@ -109,7 +110,7 @@ public final class QueryText {
       value = "";
     }
     if (!NAME.matcher(value).matches()) {
-      // Without the value, which may be a secret.
+      // The error does not quote the value, because the value may be a secret.
       throw new StartupException(
           file,
           Finding.line(original, position),
@@ -120,7 +121,7 @@ public final class QueryText {
     return value;
   }
 
-  /** Returns an error of this text with the column that it has in the file. Lines are the same. */
+  /** Maps the column in an error message back to the file before placeholders were filled. */
   public String relocate(String error) {
     return POSITION
         .matcher(error)

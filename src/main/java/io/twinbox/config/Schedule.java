@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.support.CronExpression;
 
-/** When a job runs. It accepts only what Spring and a Kubernetes CronJob read in the same way. */
+/** A job's cron schedule, limited to syntax that Spring and Kubernetes interpret alike. */
 public final class Schedule {
 
   public static final String SETTING = "twinbox.produce.schedule";
@@ -28,10 +28,10 @@ public final class Schedule {
               .replace("VALUE", "(\\d\\d?|[A-Z]{3})")
               .replace("DAY", "([0-6]|[A-Z]{3})"));
 
-  /** A fixed date, so that a schedule does not become invalid as time passes. */
+  /** Validation starts at a fixed date, so that a schedule cannot become invalid over time. */
   private static final Instant CHECKED_FROM = Instant.parse("2027-01-01T00:00:00Z");
 
-  /** The clocks change twice a year, and the calendar repeats after 28 years. */
+  /** How many daylight saving changes to check: two a year, over the 28-year calendar cycle. */
   private static final int CLOCK_CHANGES = 56;
 
   private final String text;
@@ -39,7 +39,7 @@ public final class Schedule {
   private final ZoneId zone;
   private final CronExpression expression;
 
-  /** Throws a {@link StartupException} if the text is invalid. */
+  /** Parses a schedule, and throws a {@link StartupException} if it is invalid. */
   public Schedule(String setting) {
     text = setting.strip().replaceAll("\\s+", " ");
     String full = isDefault() || isOnDemand() ? DEFAULT : text;
@@ -55,7 +55,7 @@ public final class Schedule {
         "Write * for one of them.");
     zone = ZoneId.of(fields[5]);
     cron = full.substring(0, full.lastIndexOf(' '));
-    // To Spring, SUN is 7.
+    // Spring reads SUN as 7 and Kubernetes as 0, so replace SUN with 0.
     String days = cron.toUpperCase(Locale.ROOT).replaceAll("\\bSUN\\b(?!.* )", "0");
     require(
         FIELDS.matcher(days).matches() && CronExpression.isValidExpression("0 " + days),
@@ -93,7 +93,7 @@ public final class Schedule {
                     .isBefore(gap.getDateTimeAfter()));
   }
 
-  /** Whether the setting is empty, which means every 15 minutes. */
+  /** Returns whether no schedule is set, in which case the job runs every 15 minutes. */
   public boolean isDefault() {
     return text.isEmpty();
   }
@@ -102,7 +102,7 @@ public final class Schedule {
     return text.equals("on-demand");
   }
 
-  /** The five fields. On demand, they are the default's, because a suspended CronJob needs some. */
+  /** Returns the cron expression. Even "on-demand" has one, for its suspended CronJob. */
   public String cron() {
     return cron;
   }
@@ -111,14 +111,13 @@ public final class Schedule {
     return zone;
   }
 
-  /** The first tick after this time. An hour that the clocks repeat has its ticks only once. */
+  /** Returns the next run time. An hour that daylight saving repeats is scheduled only once. */
   public Instant next(Instant after) {
     ZonedDateTime start = after.atZone(zone);
     LocalDateTime next = expression.next(start.toLocalDateTime());
     return ZonedDateTime.ofLocal(next, zone, start.getOffset()).toInstant();
   }
 
-  /** The setting, with single spaces. */
   @Override
   public String toString() {
     return text;

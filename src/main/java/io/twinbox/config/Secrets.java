@@ -24,22 +24,25 @@ import org.springframework.util.PlaceholderResolutionException;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Resolves the settings of routes. Any value from outside the properties files may be a secret, so
- * it loses its final line break, and neither Spring nor Camel interprets its characters.
+ * Resolves property placeholders in routes. A value from outside the properties files may be a
+ * secret, so its trailing line break is removed, and it is protected from placeholder parsing.
  */
 public final class Secrets extends DefaultPropertiesParser {
 
-  /** A value from outside the properties files, and the setting through which a route gets it. */
+  /** A setting's value that comes from outside the properties files, and so may be a secret. */
   public record Value(String setting, String text, boolean isSecret) {}
 
-  /** In an option of an HTTP step, this prefix and a setting's name stand for a password. */
+  /**
+   * Marks a password in the options of an HTTP step. The option holds this prefix and the setting's
+   * name, and the HTTP client later replaces them with the password itself.
+   */
   public static final String STAND_IN = "twinbox-setting-";
 
-  /** Matches the use of a setting. The groups are its name with and without the prefix env. */
+  /** Matches a placeholder. Group 1 is its name with any "env:" prefix, and group 2 without. */
   public static final Pattern USE =
       Pattern.compile("(?:\\{\\{\\??|\\$\\{properties:)((?:env:)?([\\w.-]+))");
 
-  /** Matches a value that somebody has already encoded for a URL. */
+  /** Matches a value that is already URL-encoded. */
   public static final Pattern ENCODED =
       Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
 
@@ -47,7 +50,7 @@ public final class Secrets extends DefaultPropertiesParser {
       Pattern.compile(
           "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
-  /** Events are stored under some of these values, so they must never be read differently. */
+  /** Matches Twinbox's own settings. Some determine event ids, so they are never trimmed. */
   private static final Pattern OWN_NAME =
       Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
 
@@ -59,12 +62,12 @@ public final class Secrets extends DefaultPropertiesParser {
   private static final PropertyPlaceholderHelper SPRING =
       new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
 
-  // Unicode reserves these for internal use. They mask a value while its surroundings are parsed.
+  // These Unicode noncharacters replace a secret's braces and backslashes during parsing.
   private static final char OPEN = 0xFDD0;
   private static final char CLOSE = 0xFDD1;
   private static final char BACKSLASH = 0xFDD2;
 
-  /** A shorter secret would also match ordinary words of an error. */
+  /** Shorter secrets are not redacted from errors, because they would match ordinary words. */
   private static final int MIN_HIDDEN_LENGTH = 6;
 
   private final ConfigurableEnvironment settings;
@@ -99,7 +102,10 @@ public final class Secrets extends DefaultPropertiesParser {
     return CharMatcher.anyOf("\r\n").trimTrailingFrom(value);
   }
 
-  /** Returns the settings as routes get them. Spring's errors would quote a secret with `${`. */
+  /**
+   * Returns an Environment that resolves settings as routes do. Spring's own resolver would quote a
+   * secret in its error if the secret looked like a placeholder.
+   */
   public Environment asEnvironment() {
     return new AbstractEnvironment(settings.getPropertySources()) {
       @Override
@@ -114,12 +120,15 @@ public final class Secrets extends DefaultPropertiesParser {
     };
   }
 
-  /** Is called for each expression that goes into an idempotency key, which must never change. */
+  /**
+   * Keeps the trailing line breaks of the settings that an idempotency key's expression uses.
+   * Trimming them, as for other settings, would change the key.
+   */
   public void keepLineBreaks(String expression) {
     USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
   }
 
-  /** Returns the values that a resolved text contains. */
+  /** Returns the potential secrets that occur in a text whose placeholders have been resolved. */
   public List<Value> in(String text) {
     return values.values().stream()
         .filter(value -> !value.text.isEmpty() && text.contains(value.text))
@@ -133,7 +142,7 @@ public final class Secrets extends DefaultPropertiesParser {
       List<String> words = Splitter.onPattern("\\W+").omitEmptyStrings().splitToList(value.text);
       if (String.join("", words).length() >= MIN_HIDDEN_LENGTH
           && (value.isSecret || REFERENCE.matcher(value.text).find())) {
-        // The error may have encoded or dropped the characters between the words.
+        // Also match the secret if the error has URL-encoded or dropped its punctuation.
         String forms =
             Pattern.quote(value.text) + "|" + String.join("(?:%(?:25)?\\p{XDigit}{2}|\\W)*", words);
         hidden = hidden.replaceAll(forms, Matcher.quoteReplacement("{{" + value.setting + "}}"));
@@ -148,7 +157,7 @@ public final class Secrets extends DefaultPropertiesParser {
     try {
       String masked = super.parseUri(text, lookup, defaults, optionals, nested);
       if (masked != null && masked.indexOf(BACKSLASH) >= 0) {
-        // Camel goes on to drop a backslash before two braces, and one of the last two characters.
+        // Double the backslashes that Camel later drops: before two braces, and near the end.
         masked =
             masked
                 .replaceAll("%c(?=[{%c]{2}|[}%c]{2})".formatted(BACKSLASH, OPEN, CLOSE), "$0$0")
@@ -156,7 +165,7 @@ public final class Secrets extends DefaultPropertiesParser {
       }
       return masked == null ? null : unmask(masked);
     } catch (IllegalArgumentException e) {
-      // Camel quotes the text with the values that it has put in so far.
+      // Camel's error quotes partly resolved text, with secrets, so quote the original instead.
       String problem = String.valueOf(e.getMessage());
       throw new IllegalArgumentException(
           hide(problem.replaceFirst("(?s)(?<=text: |input: ).*", Matcher.quoteReplacement(text))));
@@ -177,10 +186,11 @@ public final class Secrets extends DefaultPropertiesParser {
     }
   }
 
-  /** Returns the value of the setting, or of another name that the setting refers to. */
+  /** Looks up {@code name} while resolving {@code setting}, and masks a potential secret. */
   private String find(String setting, String name) {
     Object value = null;
-    // The first source may be Spring Boot's view of all others, so it does not tell the origin.
+    // Find out whether the value comes from a properties file. The first match does not tell,
+    // because Spring Boot's first property source may be a view of all other sources.
     for (PropertySource<?> source : settings.getPropertySources()) {
       Object own = source.getProperty(name);
       value = value == null ? own : value;
@@ -200,7 +210,7 @@ public final class Secrets extends DefaultPropertiesParser {
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);
   }
 
-  /** Whether the value has placeholders, and each of them has what can be a setting's name. */
+  /** Returns whether the value has placeholders, all of which look like names of settings. */
   private boolean refersToSettings(String value) {
     List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
     return !names.isEmpty()

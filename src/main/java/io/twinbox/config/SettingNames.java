@@ -20,7 +20,7 @@ public final class SettingNames {
 
   private static final Set<String> DEFAULTS = load("application.properties").stringPropertyNames();
 
-  /** Keyed by their letters alone, which are the same in every spelling. */
+  /** Known settings, keyed by their lower-case letters so that a.b-c and A_B_C both match. */
   private static final Map<String, String> KNOWN =
       Stream.concat(
               DEFAULTS.stream(),
@@ -48,12 +48,11 @@ public final class SettingNames {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
   }
 
-  /** Returns the name as {@code application.properties} has it, or as it is if it is not there. */
+  /** Returns the name as application.properties spells it. An unknown name stays unchanged. */
   static String canonical(String name) {
     return name.contains("[") ? name : KNOWN.getOrDefault(letters(name), name);
   }
 
-  /** The environment variable of a setting. */
   public static String variable(String name) {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "_");
   }
@@ -78,10 +77,7 @@ public final class SettingNames {
             "Did you mean %s?".formatted(file.isEmpty() ? variable(nearest) : nearest)));
   }
 
-  /**
-   * Whether a variable is meant as a setting. Others, such as TWINBOX_VERSION, belong to a CI job
-   * or a script.
-   */
+  /** Returns whether a variable resembles a setting, unlike a CI job's TWINBOX_VERSION. */
   static boolean isNearSetting(String variable) {
     String letters = letters(variable);
     String nearest = nearest(letters);
@@ -99,13 +95,13 @@ public final class SettingNames {
         .orElseThrow();
   }
 
-  /** Such as TWINBOX_TOPIC_NAME for TOPIC_NAME, or TWINBOX_CONCURRENCY without its CONSUME. */
+  /** Detects a wrong prefix, as in TWINBOX_CONCURRENCY for TWINBOX_CONSUME_CONCURRENCY. */
   private static boolean hasWrongPrefix(String letters, String known) {
     return letters.equals(
         "twinbox" + letters(KNOWN.get(known).replaceFirst("^twinbox\\.\\w+\\.", "")));
   }
 
-  /** The number of letters to insert, delete or replace to get from one word to the other. */
+  /** Returns the Levenshtein distance between two words. */
   private static int distance(String from, String to) {
     int[] row = IntStream.rangeClosed(0, to.length()).toArray();
     for (int i = 1; i <= from.length(); i++) {

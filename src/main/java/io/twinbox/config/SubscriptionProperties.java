@@ -5,7 +5,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.validation.annotation.Validated;
 
-/** What Pub/Sub does not tell a subscriber. {@code application.properties} documents it. */
+/** The subscription's retention, which is a setting because a subscriber cannot query it. */
 @Validated
 @ConfigurationProperties("twinbox.subscription")
 public record SubscriptionProperties(@Pattern(regexp = DAYS, message = RULE) String retention) {

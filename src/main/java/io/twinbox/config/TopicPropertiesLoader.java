@@ -28,7 +28,7 @@ class TopicPropertiesLoader extends PropertiesPropertySourceLoader {
       String text = TopicFile.read(PropertiesFileCheck.FILE, in);
       return super.load(name, withText(PropertiesFileCheck.rename(text)), StandardCharsets.UTF_8);
     } catch (StartupException | IllegalStateException e) {
-      // PropertiesFileCheck.check finds it too, and SettingsCheck reports it with everything else.
+      // Ignore the malformed file here. SettingsCheck reports it later, with all other mistakes.
       return List.of();
     }
   }

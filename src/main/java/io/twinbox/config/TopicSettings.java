@@ -17,16 +17,12 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** Reads a folder's settings. */
+/** Reads the settings of a topic's or consumer's folder. */
 public final class TopicSettings {
 
   private TopicSettings() {}
 
-  /**
-   * Reads the settings that a process would have in this folder.
-   *
-   * @param others override the folder's settings and the environment
-   */
+  /** Loads the settings that a process would have in a folder, overridden by {@code others}. */
   public static ConfigurableEnvironment read(Path topicDir, Map<String, Object> others) {
     StandardEnvironment environment = new StandardEnvironment();
     environment.getPropertySources().addFirst(new MapPropertySource("others", others));
@@ -38,10 +34,10 @@ public final class TopicSettings {
   }
 
   /**
-   * Reads the files of these settings again, for another twinbox.topic-dir.
+   * Reloads the settings with the properties files of another folder.
    *
-   * @param others override all settings
-   * @param without the names of sources that belong to the first folder
+   * @param others the overriding settings, including the new twinbox.topic-dir
+   * @param without the names of the previous folder's property sources, which are dropped
    */
   public static Environment readAgain(
       Environment settings, Map<String, Object> others, Set<String> without) {
@@ -64,14 +60,14 @@ public final class TopicSettings {
     return source.getName().startsWith("Config ");
   }
 
-  /** Returns the value that a setting would have if no variable overrode it, unless it is empty. */
+  /** Returns a setting's non-empty value from the properties files, ignoring any override. */
   public static Optional<String> inFiles(Environment settings, String name) {
     return find(settings, name, TopicSettings::isFile)
         .map(settings::resolvePlaceholders)
         .filter(value -> !value.isEmpty());
   }
 
-  /** Returns these settings, with some that override them. */
+  /** Returns a copy of the settings in which the entries of {@code others} take precedence. */
   public static Environment with(Environment settings, Map<String, Object> others) {
     MutablePropertySources sources =
         new MutablePropertySources(((ConfigurableEnvironment) settings).getPropertySources());
@@ -84,7 +80,7 @@ public final class TopicSettings {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
   }
 
-  /** Returns the name of the folder's nightly reconcile: the consumer, or else TOPIC/SOURCE. */
+  /** Returns the name under which `reconcile` stores results: the consumer, or TOPIC/SOURCE. */
   public static String reconciledAs(Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
     return consumer.isEmpty() && Folders.hasQuery(folder(settings))

@@ -11,8 +11,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Turns traces on if the process consumes and has an OTLP endpoint. Otherwise, Spring Boot does not
- * start OpenTelemetry at all. Logs and spans for health probes are never exported.
+ * Enables OpenTelemetry tracing only if the process runs a consumer and has an OTLP endpoint. Logs
+ * are never exported, and neither are the spans of health probes.
  */
 public class TracesSwitch implements Condition, AutoConfigurationImportFilter, EnvironmentAware {
 
@@ -23,7 +23,7 @@ public class TracesSwitch implements Condition, AutoConfigurationImportFilter, E
 
   private boolean on;
 
-  /** Spring Boot maps OpenTelemetry's environment variables to these settings. */
+  /** Returns whether to trace. Spring Boot maps the OTEL_* variables to the settings read here. */
   private static boolean isOn(Environment settings) {
     return TwinboxProperties.routeSets(settings).contains("consume")
         && settings.getProperty("management.opentelemetry.enabled", Boolean.class, true)
@@ -46,7 +46,7 @@ public class TracesSwitch implements Condition, AutoConfigurationImportFilter, E
   public boolean[] match(String[] configurations, AutoConfigurationMetadata metadata) {
     boolean[] wanted = new boolean[configurations.length];
     for (int i = 0; i < configurations.length; i++) {
-      // Null if another filter has removed it.
+      // The class name is null if another filter has already excluded the auto-configuration.
       String name = String.valueOf(configurations[i]);
       wanted[i] =
           !TELEMETRY.matcher(name).find() || on && !LOGS_AND_OBSERVATIONS.matcher(name).find();

@@ -8,8 +8,8 @@ import org.postgresql.core.TransactionState;
 import org.springframework.jdbc.core.ResultSetExtractor;
 
 /**
- * A query that brings the BEGIN of its transaction along. PostgreSQL answers the driver's BEGIN
- * with a separate packet, which costs both sides processor time.
+ * The first query of a transaction, sent in one statement with BEGIN. PostgreSQL would respond to
+ * the JDBC driver's own BEGIN with a separate packet, which costs CPU time on both sides.
  */
 public final class FirstQuery {
 
@@ -40,7 +40,7 @@ public final class FirstQuery {
   }
 
   private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
-    // The driver then sends no BEGIN. Changing back does not commit.
+    // Auto-commit keeps the driver from sending its own BEGIN. Turning it off does not commit.
     driver.setAutoCommit(true);
     try {
       query.execute();

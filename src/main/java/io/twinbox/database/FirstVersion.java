@@ -13,20 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the tables of 0.1.0, whose migrations have the same numbers as today's but other content.
- * The migration job upgrades them to V4. Every other process refuses to use them.
+ * Detects and upgrades the schema of Twinbox 0.1.0, whose migrations have today's version numbers
+ * but different content. Only the migration job upgrades it; other processes refuse to start.
  */
 public final class FirstVersion {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.startup");
 
-  /** Released, so their text never changes. */
+  /** The migrations that the upgrade runs. They have been released, so they never change. */
   private static final List<String> MIGRATIONS =
       List.of("V1__outbox.sql", "V2__inbox.sql", "V3__produce.sql", "V4__operations.sql");
 
   private FirstVersion() {}
 
-  /** Throws if the tables are those of the first version. */
+  /** Throws if the database still has the schema of Twinbox 0.1.0. */
   static void refuse(DataSource database) {
     if (isIn(database)) {
       throw refusal();
@@ -39,9 +39,7 @@ public final class FirstVersion {
         "Run the migration job of this version (TWINBOX_MIGRATIONS=only), which upgrades them. See docs/upgrade.md.");
   }
 
-  /**
-   * Returns the failure of a command, or the refusal if the command failed because of the tables.
-   */
+  /** Replaces an SQL failure caused by the 0.1.0 schema with an error that says to upgrade. */
   public static Throwable explain(Throwable failure, Supplier<DataSource> database) {
     boolean missesSomething =
         Causes.any(
@@ -68,12 +66,12 @@ public final class FirstVersion {
     }
   }
 
-  /** Runs in one transaction. Services that call {@code outbox_put} wait for it. */
+  /** Upgrades the 0.1.0 schema in one transaction, which blocks callers of {@code outbox_put}. */
   static void upgrade(DataSource database) {
     try (Connection connection = database.getConnection()) {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
-        // Another job may be upgrading them.
+        // Take a lock, because another migration job may be upgrading the same tables.
         statement.execute("SELECT pg_advisory_xact_lock(hashtextextended('twinbox_24832b8', 0))");
         if (isIn(connection)) {
           log.info("Upgrading the tables of 0.1.0");
@@ -98,7 +96,7 @@ public final class FirstVersion {
     }
   }
 
-  /** Some tables and functions already exist, just as the migration would create them. */
+  /** Rewrites a migration to tolerate the tables and functions that 0.1.0 has already created. */
   private static String unlessItExists(String migration) {
     return migration
         .replaceAll("(?m)^CREATE (TABLE|INDEX) ", "CREATE $1 IF NOT EXISTS ")

@@ -9,14 +9,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Follows, for one route set, whether the database is held because it may have been restored. */
+/** Tracks whether the database is on hold, which stops work after a suspected restore. */
 public final class Hold {
 
   private record Row(String why, Instant doubtUntil) {}
 
   /**
-   * @param holdsFound what {@link RestoreCheck} had counted before the row was read
-   * @param holdsRead how many holds have shown in rows
+   * A snapshot of whether work is suspended (on hold) after a database restore.
+   *
+   * @param holdsFound how many holds {@link RestoreCheck} had detected on reconnects by that time
+   * @param holdsRead how many holds the periodic refresh has seen begin
    */
   private record State(boolean isHeld, Instant doubtUntil, int holdsFound, int holdsRead) {}
 
@@ -31,9 +33,7 @@ public final class Hold {
   private String instance;
   private long beat;
 
-  /**
-   * @param consumer empty for dispatch
-   */
+  /** Tracks the hold for a consumer, or for the dispatcher if {@code consumer} is empty. */
   Hold(JdbcClient jdbc, RestoreCheck check, RestoreProperties settings, String consumer) {
     this.jdbc = jdbc;
     this.check = check;
@@ -47,10 +47,11 @@ public final class Hold {
   }
 
   /**
-   * Checks the database, has the process report to it, and reads the hold. In this order, a report
-   * that is later than a hold means that the process knows of it.
+   * Checks for a restore, writes the process's heartbeat, and reads whether the database is on
+   * hold. This order ensures that a process whose heartbeat is newer than a hold knows about the
+   * hold.
    *
-   * @param report gets the number of the heartbeat, or null if the process ignores holds
+   * @param report writes the heartbeat with the given number, which is null if holds are ignored
    */
   void refresh(UUID process, Consumer<Long> report) {
     State before = state;
@@ -82,7 +83,7 @@ public final class Hold {
           .params(instance, process)
           .query()
           .singleRow();
-      // Only once: during a rollout, pods may have two names for one server.
+      // Report the server's name only once: during a rollout, pods may use different names for it.
       instance = "";
     } catch (DataAccessException e) {
       if (!SqlState.isSerializationFailure(e)) {
@@ -92,7 +93,7 @@ public final class Hold {
     }
   }
 
-  /** Whether a new connection has found a hold since the last {@link #refresh}. */
+  /** Returns whether a reconnect has found the database on hold since the last refresh. */
   boolean isUnread() {
     return state.holdsFound != check.holdsFound();
   }
@@ -102,12 +103,15 @@ public final class Hold {
     return read.isHeld || read.holdsFound != check.holdsFound();
   }
 
-  /** Grows whenever a hold begins. */
+  /** Returns a counter that increases whenever the database is put on hold. */
   public int count() {
     return state.holdsRead + check.holdsFound();
   }
 
-  /** Events from before this time are in doubt. Null if none are. */
+  /**
+   * Returns the time before which events are in doubt, meaning that a database restore may have
+   * erased the record of their external calls. Returns null if no events are in doubt.
+   */
   public Instant doubtUntil() {
     return state.doubtUntil;
   }

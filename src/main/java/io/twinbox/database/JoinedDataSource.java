@@ -14,8 +14,8 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The database as a project's code gets it. In a handler, its connections are that of the message's
- * transaction, which only Twinbox ends. Anywhere else, they can only read.
+ * The DataSource for users' beans. In a handler, its connections join the message's transaction,
+ * which only Twinbox can end. Outside a handler, its connections are read-only.
  */
 public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
 
@@ -40,7 +40,7 @@ public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
         : null;
   }
 
-  /** Ordinary JDBC code works unchanged: what it commits is committed with the message. */
+  /** A connection proxy that ignores commits, so that ordinary JDBC code works in a handler. */
   private abstract static class Shared extends AbstractInvocationHandler {
 
     abstract Connection target() throws SQLException;
@@ -90,11 +90,14 @@ public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
 
     @Override
     void close() {
-      // The transaction goes on.
+      // Keep the connection open, because the message's transaction still uses it.
     }
   }
 
-  /** With a savepoint, because all of a test runs on one connection. */
+  /**
+   * A read-only connection for use outside a handler. It rolls back only to a savepoint, because in
+   * a user's test, all code shares one connection.
+   */
   private final class Reading extends Shared {
 
     private final Connection target = obtainTargetDataSource().getConnection();

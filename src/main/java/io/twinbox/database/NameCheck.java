@@ -19,7 +19,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Refuses to start with a name that would make known events look new. */
+/** Refuses to start after a rename, such as a topic's, that would make old events look new. */
 @Component
 @ConditionalOnRouteSet({"consume", "produce"})
 public class NameCheck {
@@ -30,7 +30,7 @@ public class NameCheck {
 
   private record Name(String setting, String usedBy, String value) {}
 
-  /** A topic that this one may be under a new name. */
+  /** An existing topic with the same query or source, which may be this topic's former name. */
   private record SimilarTopic(String name, boolean hasKnownTables) {}
 
   NameCheck(
@@ -89,7 +89,7 @@ public class NameCheck {
     }
   }
 
-  /** Returns the reasons why produce would refuse to start, and records no name. */
+  /** Returns the renames that would stop `produce` from starting, without recording any name. */
   public static List<Finding> preview(JdbcClient jdbc, Environment settings, TableFinder finder) {
     String query = query(settings);
     return jdbc.sql("SELECT * FROM produce_try_names(?, ?, ?, ?)")
@@ -101,7 +101,8 @@ public class NameCheck {
         .query(
             (row, n) -> {
               Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
-              // accept-name knows a query only after produce has tried to start with it.
+              // Do not suggest the command accept-name for a renamed topic yet. It works only after
+              // `produce` has tried to start with this query.
               return name.setting.equals(QUERY)
                   ? new Finding(
                       NEW_TOPIC.formatted(name.value, row.getString(4)),
@@ -111,13 +112,13 @@ public class NameCheck {
         .list();
   }
 
-  /** Returns the query with the values of its settings, or an empty string if there is none. */
+  /** Returns query.sql with its placeholders filled, or an empty string if the file is missing. */
   private static String query(Environment settings) {
     Path file = TopicSettings.folder(settings).resolve(QUERY);
     return Files.exists(file) ? new QueryText(file, settings).toString() : "";
   }
 
-  /** Comments and layout do not count. Returns an empty string if there is no query. */
+  /** Hashes a query, ignoring comments and whitespace. An empty query has an empty hash. */
   private static String hash(String query) {
     if (query.isEmpty()) {
       return "";
@@ -129,7 +130,7 @@ public class NameCheck {
         .substring(0, 16);
   }
 
-  /** Only the operator knows whether it is a rename, and each answer needs other steps. */
+  /** Lists the steps for both a new and a renamed topic, as only the operator knows which it is. */
   private static Finding newTopic(JdbcClient jdbc, Name name, List<SimilarTopic> similar) {
     String[] topics = similar.stream().map(SimilarTopic::name).toArray(String[]::new);
     String known = String.join(" or ", topics);

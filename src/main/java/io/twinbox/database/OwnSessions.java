@@ -14,9 +14,9 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Opens connections that each have a database session of their own, and refuses a pooler that gives
- * each transaction another one. Prepared statements, settings, temporary tables and the lock of the
- * migrations belong to a session. See docs/adr/0010-connection-poolers.md.
+ * Opens database connections, and rejects a pooler such as PgBouncer in transaction mode. Twinbox
+ * needs a stable session for prepared statements, settings, temporary tables and the migration
+ * lock. See docs/adr/0010-connection-poolers.md.
  */
 public final class OwnSessions extends DriverManagerDataSource {
 
@@ -30,7 +30,7 @@ public final class OwnSessions extends DriverManagerDataSource {
       "PgBouncer or another pooler gives each transaction another database session, and Twinbox"
           + " needs its own";
 
-  /** Another client may take a session between two looks. */
+  /** How often to test for a shared session. Other clients can make a single test miss it. */
   private static final int LOOKS = 3;
 
   private final Consumer<Pooling> listener;
@@ -39,9 +39,6 @@ public final class OwnSessions extends DriverManagerDataSource {
     this(url, user, password, pooling -> {});
   }
 
-  /**
-   * @param listener gets the result of each check
-   */
   OwnSessions(String url, String user, String password, Consumer<Pooling> listener) {
     super(url, user, password);
     this.listener = listener;
@@ -62,16 +59,17 @@ public final class OwnSessions extends DriverManagerDataSource {
   }
 
   /**
-   * A pooler can change its mode after any check. The driver names each connection's prepared
-   * statements S_1, S_2 and so on, so in a foreign session its COMMIT could run another statement
-   * and report success. A unique name fails there instead. The driver has no setting for this.
+   * Gives the connection's prepared statements unique names, for which the driver has no setting.
+   * By default, every connection uses S_1, S_2 and so on. If a pooler switched to transaction mode,
+   * a COMMIT could then run another client's statement and report success. A unique name fails
+   * instead.
    */
   private static void useUniqueStatementNames(Connection connection) throws SQLException {
     new DirectFieldAccessor(connection.unwrap(BaseConnection.class).getQueryExecutor())
         .setPropertyValue("nextUniqueID", ThreadLocalRandom.current().nextLong(1L << 62));
   }
 
-  /** Throws if the connection, which must not be in a transaction, has no session of its own. */
+  /** Throws if a pooler shares the connection's session. Call this outside a transaction. */
   void check(Connection connection) throws SQLException {
     Pooling pooling = poolingOf(connection);
     listener.accept(pooling);
@@ -82,7 +80,7 @@ public final class OwnSessions extends DriverManagerDataSource {
 
   private Pooling poolingOf(Connection connection) throws SQLException {
     int session = session(connection);
-    // A pooler makes up the process id that the driver gets when it logs in.
+    // A pooler reports a fake backend PID at login, so a matching PID means a direct connection.
     if (session == connection.unwrap(BaseConnection.class).getBackendPID()) {
       return Pooling.NONE;
     }
@@ -91,7 +89,7 @@ public final class OwnSessions extends DriverManagerDataSource {
         : Pooling.SESSION;
   }
 
-  /** Whether a second connection gets the session, or the first one loses it meanwhile. */
+  /** Returns whether a second connection gets the first one's session, or that session changes. */
   private boolean isShared(Connection connection, int session) throws SQLException {
     try (Connection second = connectBriefly()) {
       for (int i = 0; i < LOOKS; i++) {
@@ -101,7 +99,7 @@ public final class OwnSessions extends DriverManagerDataSource {
       }
       return false;
     } catch (SQLException e) {
-      // In session mode, a pooler whose sessions are all taken lets the second connection wait.
+      // A full session-mode pooler makes the second connection time out, so check only the first.
       return session(connection) != session;
     }
   }
@@ -124,7 +122,7 @@ public final class OwnSessions extends DriverManagerDataSource {
     }
   }
 
-  /** The pool limits how long a login may take. */
+  /** Accepts the connection pool's login timeout, and passes it on to the JDBC driver. */
   @Override
   public void setLoginTimeout(int seconds) {
     DriverManager.setLoginTimeout(seconds);

@@ -18,29 +18,26 @@ import jdk.net.ExtendedSocketOptions;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
- * Connections on which a statement may take as long as it needs, but which notice within a minute
- * that the database's host has vanished. TCP alone would take 15 minutes or more, and the driver's
- * {@code socketTimeout} would also end long statements.
+ * Creates database sockets that allow long statements, but detect an unreachable host within a
+ * minute. TCP alone would take 15 minutes or more, and the driver's {@code socketTimeout} would
+ * also abort long statements.
  *
- * <p>If a response takes longer, a second connection probes the server. A proxy may not pass the
- * probe on, so silence only counts at an address that has answered one.
+ * <p>While a response is overdue, a second connection probes the server. A proxy may drop probes,
+ * so a failed probe counts only if the same address has responded to a probe before.
  */
 public final class PatientSocketFactory extends SocketFactory {
 
-  /** GSSENCRequest. PostgreSQL and PgBouncer answer it with one byte, and log nothing. */
+  /** The probe: a GSSENCRequest, to which PostgreSQL and PgBouncer respond without logging. */
   private static final byte[] QUESTION = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x30};
 
-  /**
-   * If another host has taken over the address, it responds to a keep-alive by closing the
-   * connection.
-   */
+  /** TCP keep-alives make a host that has taken over the server's IP close stale connections. */
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 15,
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
-  /** For each address, the first probe that got a response, or else the latest one. */
+  /** Records, for each server address, whether the server has ever responded to a probe. */
   private static final Map<SocketAddress, CompletableFuture<Boolean>> ANSWERED =
       new ConcurrentHashMap<>();
 
@@ -49,8 +46,8 @@ public final class PatientSocketFactory extends SocketFactory {
   private final int patience;
 
   /**
-   * @param seconds before the server is probed; the driver passes its {@code socketFactoryArg},
-   *     which is null except in tests
+   * Creates a factory whose sockets probe the server after the given seconds of silence. The driver
+   * passes its {@code socketFactoryArg}, which is null (15 seconds) except in tests.
    */
   public PatientSocketFactory(String seconds) {
     patience = 1_000 * (seconds == null ? 15 : Integer.parseInt(seconds));
@@ -67,7 +64,7 @@ public final class PatientSocketFactory extends SocketFactory {
     Socket socket = new PatientSocket();
     socket.setSoTimeout(0);
     for (Map.Entry<SocketOption<Integer>, Integer> option : KEEP_ALIVE.entrySet()) {
-      // Windows has them from Java 21 on.
+      // Skip unsupported keep-alive options: on Windows, they require Java 21.
       if (socket.supportedOptions().contains(option.getKey())) {
         socket.setOption(option.getKey(), option.getValue());
       }
@@ -77,7 +74,7 @@ public final class PatientSocketFactory extends SocketFactory {
 
   private final class PatientSocket extends Socket {
 
-    /** Whether the driver or the pool has set a limit, as when it tests a connection. */
+    /** Whether the driver or the pool has set a read timeout, for example to test a connection. */
     private boolean limited;
 
     @Override
@@ -115,7 +112,7 @@ public final class PatientSocketFactory extends SocketFactory {
                 throw e;
               }
               if (ANSWERED.get(getRemoteSocketAddress()).getNow(false) && !isServerThere()) {
-                // After a timeout, the driver would keep reading.
+                // Do not rethrow the timeout, because the driver would just retry the read.
                 throw new SocketException("The server no longer answers");
               }
             }
@@ -136,7 +133,7 @@ public final class PatientSocketFactory extends SocketFactory {
     }
   }
 
-  // The driver does not use these.
+  // The PostgreSQL driver never calls the following overloads of createSocket.
 
   @Override
   public Socket createSocket(String host, int port) {

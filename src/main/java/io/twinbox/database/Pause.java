@@ -20,8 +20,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Follows the pause and the hold of one route set. No work begins during either, and the process
- * confirms a pause when all work has ended. As a poll strategy, it counts each poll as work.
+ * Blocks new work while an operator has paused a route set, or the database is on hold after a
+ * restore. The process confirms a pause in the database once all work, including polls, has ended.
  */
 public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
 
@@ -30,7 +30,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.pause");
   private static final Duration BETWEEN_READS = Duration.ofSeconds(5);
 
-  /** A process that has not read the table for this long may have missed a pause. */
+  /** Work stops if the pause state is older than this, because a pause may have been missed. */
   private static final Duration MAX_AGE = Duration.ofSeconds(15);
 
   private static final String REPORT = SqlResources.read("sql/pause/report.sql");
@@ -53,17 +53,20 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private int working;
   private boolean isStopping;
 
-  /** A hold may end together with the start of a pause, so it lasts until that has been read. */
+  /**
+   * Keeps work blocked after a hold (due to a database restore) has ended, until the pause state
+   * has been read again. A pause may have begun at the moment when the hold ended.
+   */
   private volatile boolean wasHeld;
 
-  /** Ignores a hold. */
+  /** Creates an instance that obeys an operator's pause, but not the hold after a restore. */
   public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
     this(jdbc, part, name, Hold.ignored(jdbc), clock);
   }
 
   /**
-   * @param name the consumer for consume, otherwise the topic
-   * @param clock in nanoseconds
+   * Tracks the pause of the route set {@code part} for the consumer or topic {@code name}. The
+   * clock must return nanoseconds.
    */
   Pause(JdbcClient jdbc, String part, String name, Hold hold, LongSupplier clock) {
     this.hold = hold;
@@ -74,8 +77,8 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     this.readAt = clock.getAsLong() - MAX_AGE.toNanos();
   }
 
-  /** Reads the pause now, and again until the process ends. */
-  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  /** Reads the pause state from the database now, and then periodically in the background. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   Pause follow(LogAndRetry failures) {
     Runnable readIfDue =
         () -> {
@@ -95,7 +98,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return this;
   }
 
-  /** Reports this process to the database, and reads the pause and the hold. */
+  /** Writes this process's heartbeat, and reads whether work is paused or on hold. */
   public void refresh() {
     synchronized (reading) {
       long now = clock.getAsLong();
@@ -140,7 +143,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     isStopping = true;
   }
 
-  /** Its row in twinbox_process. */
+  /** Returns the id of this process's row in the table twinbox_process. */
   public UUID process() {
     return id;
   }
@@ -149,14 +152,17 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return hold;
   }
 
-  /** Returns whether work may begin. If so, {@link #end} must follow. */
+  /** Returns whether work may begin. If so, the caller must call {@link #end} afterwards. */
   public synchronized boolean tryBegin() {
     boolean allowed = allowsWork();
     working += allowed ? 1 : 0;
     return allowed;
   }
 
-  /** Counts work that is handed over by work which has not ended yet. */
+  /**
+   * Counts a task that running work hands over, so that a pause is not confirmed before the task
+   * has finished. The task must call {@link #end}.
+   */
   public synchronized void handOver() {
     working++;
   }
@@ -174,7 +180,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return row == null ? null : describe(row);
   }
 
-  /** A step that ends long work early. */
+  /** Throws if the route set is paused, so that a long-running route stops early. */
   public void failIfPaused() {
     String why = why();
     if (why != null) {
@@ -198,7 +204,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return false;
   }
 
-  /** Spares an operator the minute after which a silent process counts as ended. */
+  /** Deregisters this process, so that operators need not wait for its heartbeat to expire. */
   @Override
   public void close() {
     thread.shutdownNow();

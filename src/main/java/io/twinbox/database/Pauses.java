@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The pause of each route set that can have one. */
+/** Defines a {@link Pause} bean for each of the route sets consume, dispatch and produce. */
 @Configuration(proxyBeanMethods = false)
 class Pauses {
 

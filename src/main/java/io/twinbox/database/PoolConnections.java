@@ -7,10 +7,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.stereotype.Component;
 
-/**
- * Opens the pool's connections. Each one first has to have a database session of its own, and is
- * then used to look for signs of a restore.
- */
+/** Checks each new pool connection for a transaction-mode pooler, and for a database restore. */
 @Component
 class PoolConnections implements BeanPostProcessor {
 

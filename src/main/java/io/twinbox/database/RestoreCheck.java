@@ -16,9 +16,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.stereotype.Component;
 
 /**
- * Remembers the last things that this process has committed, and looks for them when it reconnects.
- * Nothing else tells a restored snapshot from a crash, or a failover that has lost commits from one
- * that has not.
+ * Detects lost commits: remembers this process's latest commits, and checks after a reconnect that
+ * they still exist. There is no other way to tell a restored snapshot from a crash, or a lossy
+ * failover from a clean one.
  */
 @Component
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -59,14 +59,17 @@ public class RestoreCheck {
     heartbeat = new Heartbeat(process, beat, System.nanoTime());
   }
 
-  /** For a hold, which covers everything that may be missing. */
+  /**
+   * Clears the remembered commits. Once the database is on hold for a suspected restore, there is
+   * no need to look for further lost commits.
+   */
   void forget() {
     heartbeat = null;
     event = null;
     call = null;
   }
 
-  /** How often a new connection has found the database held. */
+  /** Returns how many times a new connection has found the database on hold after a restore. */
   int holdsFound() {
     return holdsFound.get();
   }
@@ -76,7 +79,8 @@ public class RestoreCheck {
     Heartbeat last = heartbeat;
     try {
       String current = jdbc.sql(IDENTIFY).query(String.class).single();
-      // In the same database, an operator may have deleted a key on purpose.
+      // Look for lost commits only after a server restart or a restore. At other times, an inbox
+      // key may be missing because an operator has deleted it on purpose.
       if (last != null && !current.equals(database) && isHeld(jdbc, last)) {
         holdsFound.incrementAndGet();
         forget();

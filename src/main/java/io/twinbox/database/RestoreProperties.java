@@ -4,7 +4,7 @@ import jakarta.validation.constraints.NotNull;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.validation.annotation.Validated;
 
-/** Settings of the hold. {@code application.properties} documents them. */
+/** Settings for detecting a database restore. {@code application.properties} documents them. */
 @Validated
 @ConfigurationProperties("twinbox.restore")
 record RestoreProperties(boolean hold, @NotNull String instance) {}

@@ -18,8 +18,8 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Leaves the pool without connections while a pooler is in transaction mode. To the routes, that is
- * an outage of the database: they stop, and go on when it ends.
+ * Keeps the connection pool empty while a pooler such as PgBouncer is in transaction mode. The
+ * routes see a database outage, so they stop until the pooler is in session mode again.
  */
 @Component("sessions")
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -35,8 +35,8 @@ class SessionCheck implements HealthIndicator, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("session-check-"));
   private volatile Pooling pooling = Pooling.NONE;
 
-  /** Returns where the pool gets its connections from, and keeps checking those that it has. */
-  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  /** Returns a DataSource that checks the pooler's mode, and schedules periodic rechecks. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   OwnSessions watch(HikariDataSource pool) {
     OwnSessions sessions =
         new OwnSessions(
@@ -50,7 +50,7 @@ class SessionCheck implements HealthIndicator, AutoCloseable {
     return sessions;
   }
 
-  /** PgBouncer's RELOAD changes the mode of connections that are open. */
+  /** Rechecks an open connection, because PgBouncer's RELOAD can change its pooling mode. */
   private void checkAgain(HikariDataSource pool, OwnSessions sessions) {
     if (pooling == Pooling.NONE || !pool.isRunning()) {
       return;
@@ -65,7 +65,7 @@ class SessionCheck implements HealthIndicator, AutoCloseable {
   private synchronized void follow(Pooling now, HikariDataSource pool) {
     boolean wasStopped = pooling == Pooling.TRANSACTION;
     pooling = now;
-    // A process that cannot start says why when it exits.
+    // Log only if the pool is running. During startup, the process exits with the same error.
     if (now == Pooling.TRANSACTION && !wasStopped && pool.isRunning()) {
       pool.getHikariPoolMXBean().softEvictConnections();
       log.error("{}", REASON);

@@ -2,7 +2,7 @@ package io.twinbox.database;
 
 import java.util.List;
 
-/** Lets {@link NameCheck} use the parser of produce, which this package must not import. */
+/** Gives {@link NameCheck} the SQL parser of the package produce without a dependency on it. */
 public interface TableFinder {
 
   /** Returns the tables that a query reads, each as dataset.table. */

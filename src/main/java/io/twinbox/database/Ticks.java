@@ -16,8 +16,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Runs a job once for each tick of its schedule, among all processes. Unlike an advisory lock, its
- * lease takes no connection from a small pool, and outlasts a restart of PostgreSQL.
+ * Runs a job in only one process at each scheduled time, by taking a lease in a table. Unlike an
+ * advisory lock, a lease occupies no pool connection, and survives a restart of PostgreSQL.
  */
 public final class Ticks {
 
@@ -41,7 +41,8 @@ public final class Ticks {
     }
     Instant due = row.ranAt == null ? row.dueAt : schedule.next(row.ranAt);
     if (due == null) {
-      // A monthly job must not run on the day that it is deployed.
+      // A job that has never run waits for its first scheduled time, so that a monthly job does not
+      // run on the day of its deployment. With the default schedule, the job is due at once.
       due = schedule.isDefault() ? row.now : schedule.next(row.now);
     }
     if (!due.equals(row.dueAt)) {
@@ -53,8 +54,11 @@ public final class Ticks {
     return due.isAfter(row.now) ? null : row.now;
   }
 
-  /** The job returns false to stay due without using up an attempt. If it throws, it uses one. */
-  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  /**
+   * Runs the job if it is due. If the job throws, that counts as a failed attempt. If it returns
+   * false, it stays due, and no attempt is counted.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   public void runIfDue(Callable<Boolean> job) throws Exception {
     Instant now = report();
     String next = now == null ? null : schedule.next(now).toString();

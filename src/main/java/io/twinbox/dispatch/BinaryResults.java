@@ -7,8 +7,8 @@ import org.apache.camel.component.sql.DefaultSqlPrepareStatementStrategy;
 import org.postgresql.PGStatement;
 
 /**
- * Has PostgreSQL send payloads as bytes. The first five times that a connection runs a statement,
- * the driver would ask for hexadecimal text, which takes three times the memory.
+ * Makes PostgreSQL send payloads in binary format. By default, the driver requests hexadecimal text
+ * for a statement's first five executions, which takes three times the memory.
  */
 public final class BinaryResults extends DefaultSqlPrepareStatementStrategy {
 
@@ -18,7 +18,7 @@ public final class BinaryResults extends DefaultSqlPrepareStatementStrategy {
   public void populateStatement(PreparedStatement statement, Iterator<?> values, int expected)
       throws SQLException {
     PGStatement driver = statement.unwrap(PGStatement.class);
-    // With prepareThreshold=0, the user has turned prepared statements off.
+    // Leave prepareThreshold=0 alone: it means that the user has disabled prepared statements.
     if (driver.getPrepareThreshold() > 0) {
       driver.setPrepareThreshold(ALWAYS_BINARY);
     }

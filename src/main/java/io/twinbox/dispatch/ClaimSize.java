@@ -9,8 +9,8 @@ import org.apache.camel.Exchange;
 import org.springframework.stereotype.Component;
 
 /**
- * How many events a route claims: fewer if the last ones were large. Otherwise it would lock more
- * than it reads, and leave other threads and processes with nothing to do.
+ * Decides how many outbox events to claim (lock) at once: fewer if recent events were large. Reads
+ * are limited in bytes, so a larger claim would lock events that other threads could publish.
  */
 @ConditionalOnRouteSet("dispatch")
 @Component("claimSize")
@@ -18,7 +18,7 @@ public class ClaimSize {
 
   private static final int MAX_EVENTS = 2_000;
 
-  /** A little less than {@code read-events.sql} reads, because sizes vary. */
+  /** The target size of a batch. It is below the limit of read-events.sql, as event sizes vary. */
   private static final long TARGET_BYTES = 8_000_000;
 
   private final Map<String, Integer> byRoute = new ConcurrentHashMap<>();
@@ -27,7 +27,7 @@ public class ClaimSize {
     return byRoute.getOrDefault(exchange.getFromRouteId(), MAX_EVENTS);
   }
 
-  /** Called with the events that were just read. */
+  /** Computes the size of the route's next batch from the average size of the events just read. */
   public void adjust(List<Event> events, Exchange exchange) {
     long bytes = events.stream().mapToLong(event -> event.message().getSerializedSize()).sum();
     long fitting = TARGET_BYTES * events.size() / bytes;

@@ -14,8 +14,8 @@ import org.apache.camel.component.sql.DefaultRowMapperFactory;
 import org.springframework.jdbc.core.RowMapper;
 
 /**
- * Turns the rows of {@code read-events.sql} into Pub/Sub messages. Not a bean: Camel would apply it
- * to every statement.
+ * Maps the rows of {@code read-events.sql} to Pub/Sub messages. This class must not be a Spring
+ * bean, because Camel would then use it for every SQL statement.
  */
 public final class EventRows extends DefaultRowMapperFactory {
 
@@ -23,7 +23,7 @@ public final class EventRows extends DefaultRowMapperFactory {
 
   @Override
   public RowMapper<Event> newColumnRowMapper() {
-    // The events of a claim often have the same attributes.
+    // Cache the parsed JSON, because the events of a batch often have identical attributes.
     Map<String, Map<String, String>> parsed = new HashMap<>();
     return (row, number) ->
         new Event(

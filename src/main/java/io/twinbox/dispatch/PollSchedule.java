@@ -1,22 +1,21 @@
 package io.twinbox.dispatch;
 
 /**
- * When a dispatch route claims next. Its threads share it. Times are in milliseconds.
+ * Decides when the threads of a dispatch route next poll the outbox. Times are in milliseconds.
  *
- * <p>While events flow, the route looks twice in the time from one to the next. When they stop, it
- * slows down to the poll interval.
+ * <p>While events arrive, the route polls twice as often as they arrive. When the outbox is idle,
+ * the route slows down to the configured poll interval.
  *
- * <p>A claim is quick, except while a long transaction elsewhere keeps vacuum from removing
- * published events: each claim then reads all of them. So a route waits 20 times as long as its
- * last empty claim took, up to two seconds. That wait at most doubles from one claim to the next,
- * so that a single slow one delays no events.
+ * <p>Polls get slow when a long transaction keeps vacuum from removing published events, because
+ * each poll scans them all. So a route waits 20 times as long as its last empty poll took, up to
+ * two seconds. This wait at most doubles per poll, so that a single slow poll delays no events.
  */
 final class PollSchedule {
 
   private static final long MIN_WAIT = 10;
   private static final long MAX_WAIT_AFTER_SLOW_CLAIM = 2_000;
 
-  /** While events flow, this much of a claim's time is taken for the network's. */
+  /** While events arrive, this many ms of a poll count as network latency and cause no backoff. */
   private static final long NETWORK_ALLOWANCE = 10;
 
   private final long interval;
@@ -33,7 +32,7 @@ final class PollSchedule {
     this.nextClaimAt = now;
   }
 
-  /** Returns how long a thread has to wait. If that is 0, it is its turn. */
+  /** Returns the milliseconds until the next poll, or 0 if the calling thread should poll now. */
   synchronized long takeTurn(long now) {
     long left = Math.max(0, nextClaimAt - now);
     if (left == 0) {

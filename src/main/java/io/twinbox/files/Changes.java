@@ -9,12 +9,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Notices changes of the files that topics and consumers use. The caller polls. */
+/** Detects changes to the files of topics and consumers by polling their modification times. */
 public final class Changes {
 
-  /**
-   * @param isEdit false if the file was added or removed
-   */
+  /** A file that was edited or, if {@code isEdit} is false, added or removed. */
   public record Change(Path file, boolean isEdit) {}
 
   private final List<Path> roots;
@@ -27,7 +25,7 @@ public final class Changes {
     lastSeen = reported;
   }
 
-  /** Returns the new changes, once two polls agree: an editor may empty a file before it writes. */
+  /** Returns changes once two polls see the same state, so that half-saved files are skipped. */
   public List<Change> poll() {
     Map<Path, Long> now = modificationTimes();
     boolean isComplete = now.equals(lastSeen);

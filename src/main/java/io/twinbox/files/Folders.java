@@ -17,31 +17,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The folders of a project: those of its topics, and those of their consumers. */
+/** Finds a project's topic and consumer folders, and the files in them. */
 public final class Folders {
 
   public static final String TABLES = "business-tables.sql";
 
-  /** Loaded with the tables on a developer's machine, and never in production. */
+  /** The file with sample data for the business tables. It is never loaded in production. */
   public static final String SAMPLE_ROWS = "sample-rows.sql";
 
   private static final String TOPICS = "topics";
 
-  /** The locks of Emacs, and what macOS puts beside each file on other systems' disks. */
+  /** Matches files to ignore: Emacs lock files (.#name) and macOS metadata files (._name). */
   private static final Pattern SIDECAR_FILE = Pattern.compile("\\.[#_].*");
 
   private static final String OWN_FILES =
       "{topic.properties,query.sql,*.camel.y*ml,*.operation.sql,*.metric.sql}";
 
-  /** Skipped, because a build may have copied the project there. */
+  /** Build output folders, which are skipped because they may contain a copy of the project. */
   private static final Set<String> GENERATED = Set.of("build", "node_modules", "target");
 
   private Folders() {}
 
-  /**
-   * Returns the topics and consumers in and below these folders. Outer ones come first. One that
-   * links lead to counts once.
-   */
+  /** Finds all topic and consumer folders under the roots, parents first, without duplicates. */
   public static List<Path> in(List<Path> roots) {
     Set<Path> seen = new HashSet<>();
     List<Path> folders = new ArrayList<>();
@@ -52,7 +49,7 @@ public final class Folders {
     return folders;
   }
 
-  /** Links are followed last, so that a folder keeps its own name. */
+  /** Collects folders recursively. Symlinks are deferred, so that a folder's real name wins. */
   private static void collect(Path dir, Set<Path> seen, List<Path> folders, Queue<Path> links) {
     if (!seen.add(real(dir))) {
       return;
@@ -67,19 +64,19 @@ public final class Folders {
       if (!Files.isSymbolicLink(child)) {
         collect(child, seen, folders, links);
       } else if (!real(dir).startsWith(real(child))
-          // Other links may lead to another project, or to a whole disk.
+          // Follow only symlinks to topics or consumers. Others may lead to a whole disk.
           && (hasOwnFiles(child) || name(child).equals(TOPICS) || name(dir).equals(TOPICS))) {
         links.add(child);
       }
     }
   }
 
-  /** Returns the nearest folder that has topics: this one or one above, in the same repository. */
+  /** Searches upwards within the Git repository for the folder that contains topics/. */
   public static Optional<Path> project(Path dir) {
     return nearestWithTopics(absolute(dir)).or(() -> nearestWithTopics(real(dir)));
   }
 
-  /** Also true in and right above a topic or a consumer that is not in a folder topics. */
+  /** Returns whether a folder is in a project, is a topic or consumer, or directly contains one. */
   public static boolean mayBelongToProject(Path dir) {
     return project(dir).isPresent()
         || hasOwnFiles(dir)
@@ -106,7 +103,7 @@ public final class Folders {
     return Files.exists(dir.resolve("query.sql"));
   }
 
-  /** Returns the names of a folder's pairs of totals, including those that lack a file. */
+  /** Returns each distinct NAME of the folder's NAME.totals.*.sql files. */
   public static List<String> totals(Path dir) {
     return list(dir, "[!.]*.totals.{bigquery,expected,postgres}.sql").stream()
         .map(file -> name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", ""))
@@ -118,7 +115,7 @@ public final class Folders {
     return !list(dir, OWN_FILES).isEmpty();
   }
 
-  /** Returns why one of these folders has nothing to check, test or run, or null. */
+  /** Returns an error message if a root folder is missing or has no topic, or else null. */
   public static String whyEmpty(List<Path> roots) {
     for (Path root : roots) {
       if (!Files.isDirectory(root)) {
@@ -133,27 +130,22 @@ public final class Folders {
     return null;
   }
 
-  /**
-   * Returns the folder with the query that produces this folder's events: itself, or the one above.
-   */
+  /** Returns the parent folder if only the parent has a query.sql, or else the given folder. */
   public static Path withQuery(Path dir) {
     return !hasQuery(dir) && hasQuery(above(dir)) ? above(dir) : dir;
   }
 
-  /**
-   * Returns the files with a folder's tables and sample rows, outermost first: its own, and those
-   * of the folders above it, up to the top of the Git repository.
-   */
+  /** Returns each business-tables.sql and sample-rows.sql from the Git root down to the folder. */
   public static List<Path> tables(Path dir) {
     List<Path> files = new ArrayList<>(isRepositoryRoot(dir) ? List.of() : tables(above(dir)));
     Stream.of(TABLES, SAMPLE_ROWS).map(dir::resolve).filter(Files::exists).forEach(files::add);
     return files;
   }
 
-  /** Returns the jars of the nearest folder lib that has any, in this folder or above it. */
+  /** Returns the jars in the nearest lib/ directory that has any, searching upwards. */
   public static List<Path> jars(Path dir) {
     if (absolute(dir).getParent() == null) {
-      // /lib is the operating system's.
+      // Stop at the file system's root, because /lib belongs to the operating system.
       return List.of();
     }
     List<Path> jars = list(dir.resolve("lib"), "[!.]*.jar");
@@ -164,7 +156,7 @@ public final class Folders {
     return absolute(dir).getParent() == null || Files.exists(dir.resolve(".git"));
   }
 
-  /** Returns the entries that match, by name. There are none if the folder does not exist. */
+  /** Lists the entries that match a glob, sorted by name. A missing folder has no entries. */
   public static List<Path> list(Path dir, String glob) {
     if (!Files.isDirectory(dir) || !Files.isReadable(dir)) {
       return List.of();
@@ -188,7 +180,7 @@ public final class Folders {
     return path.toAbsolutePath().normalize();
   }
 
-  /** Returns the absolute path without links, if it exists. */
+  /** Returns the absolute path, with symlinks resolved if the file exists. */
   public static Path real(Path path) {
     try {
       return path.toRealPath();
@@ -201,7 +193,7 @@ public final class Folders {
     return real(one).equals(real(other));
   }
 
-  /** Returns the top of the Git repository that this folder is in. */
+  /** Returns the root of the Git repository that contains the folder. */
   public static Optional<Path> repository(Path dir) {
     return Stream.iterate(absolute(dir), Objects::nonNull, Path::getParent)
         .filter(folder -> Files.exists(folder.resolve(".git")))

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a business-tables.sql includes with psql's commands \i and \ir: files, or folders. */
+/** Finds the files and folders that business-tables.sql includes with psql's \i and \ir. */
 public final class Includes {
 
   private static final Pattern COMMAND =
@@ -20,7 +20,7 @@ public final class Includes {
 
   private record Version(Path file, long modified, long size) {}
 
-  /** A watcher asks ten times a second, and a dump can have megabytes. */
+  /** Caches each script's includes, because large dumps are polled ten times a second. */
   private static final LoadingCache<Version, List<Path>> INCLUDE_CACHE =
       CacheBuilder.newBuilder()
           .maximumSize(1000)
@@ -28,7 +28,7 @@ public final class Includes {
 
   private Includes() {}
 
-  /** \i looks in the working directory, as in psql, and then in the script's folder and above. */
+  /** Resolves an include. \i tries the working directory, then the script's folder and parents. */
   public static Path resolve(Path script, String command, String name) {
     Path own = script.resolveSibling(name).normalize();
     if (command.equals("ir") || command.equals("include_relative")) {
@@ -44,7 +44,7 @@ public final class Includes {
         .orElse(own);
   }
 
-  /** Returns this file, or the SQL files in and below this folder. */
+  /** Returns the SQL files under a directory, recursively, or the path itself if it is a file. */
   public static Stream<Path> files(Path path) {
     return Files.isDirectory(path)
         ? Folders.list(path, "[!.]*").stream()
@@ -53,7 +53,7 @@ public final class Includes {
         : Stream.of(path).filter(Files::isRegularFile);
   }
 
-  /** Returns the files that define a folder's tables, including those that they include. */
+  /** Returns the SQL scripts that create a folder's tables, and all files that they include. */
   public static List<Path> ofTables(Path dir) {
     Set<Path> found = new LinkedHashSet<>();
     Folders.tables(dir).forEach(file -> add(file, found));
@@ -83,7 +83,7 @@ public final class Includes {
           .map(line -> resolve(script, line.group(1), line.group(line.start(2) < 0 ? 3 : 2)))
           .toList();
     } catch (RuntimeException e) {
-      // Loading the tables reports it.
+      // Ignore an unreadable script here. The error is reported when the script is executed.
       return List.of();
     }
   }

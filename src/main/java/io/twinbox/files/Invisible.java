@@ -1,11 +1,11 @@
 package io.twinbox.files;
 
-/** Characters that are invisible, or only look like a space. */
+/** Finds characters that are invisible or only look like a space, such as a no-break space. */
 public final class Invisible {
 
   private Invisible() {}
 
-  /** Returns where the first one is, such as a no-break space copied from a web page, or -1. */
+  /** Returns the index of the first invisible character, or -1 if there is none. */
   public static int find(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -19,7 +19,7 @@ public final class Invisible {
     return -1;
   }
 
-  /** Such as {@code NO-BREAK SPACE (U+00A0)}. */
+  /** Returns a character's Unicode name and code, such as {@code NO-BREAK SPACE (U+00A0)}. */
   public static String name(char c) {
     return "%s (U+%04X)".formatted(Character.getName(c), (int) c);
   }

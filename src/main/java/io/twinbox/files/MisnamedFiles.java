@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds files that look like one that Twinbox reads, but have another name. Most of these files are
- * optional, so nothing else would notice: with a misnamed {@code call.camel.yaml}, events would
- * count as applied and nobody would be charged.
+ * Finds project files that Twinbox would ignore because their names are wrong. Most files are
+ * optional, so the mistake would be silent: with a misnamed {@code call.camel.yaml}, messages would
+ * be applied without calling the external service.
  */
 public final class MisnamedFiles {
 
@@ -28,7 +28,7 @@ public final class MisnamedFiles {
               "(?i)topic.*|.*\\.prop.*",
               Pattern.compile("(?m)^(topic|subscription)\\.name\\s*=")));
 
-  /** A list item that begins like a test, and later an expectation. */
+  /** Recognises a test file by its content: a list item such as `name:`, followed by `expect:`. */
   private static final Pattern TESTS =
       Pattern.compile(
           "(?ms)^(?: {0,2}-|\\[)[\\s{\"]+(?:name|given|runs|events)\"?:.*?[\\s{\"](?:expect|error|request)\"?:");
@@ -63,7 +63,7 @@ public final class MisnamedFiles {
         && kind.content.matcher(TopicFile.beginning(file)).find();
   }
 
-  /** Finds misnamed totals. Beside a valid pair, nobody would miss them. */
+  /** Finds misnamed *.totals.*.sql files, which `reconcile` would silently skip. */
   public static List<Finding> totalsIn(Path dir) {
     return report(
         Folders.list(dir, "[!.]*").stream().filter(MisnamedFiles::isMisnamedTotals),
@@ -86,7 +86,7 @@ public final class MisnamedFiles {
         "Name the file NAME.test.yaml, and keep it in the consumer's folder.");
   }
 
-  /** Includes the files of subfolders, unless these are consumers of their own. */
+  /** Lists non-hidden files recursively, skipping subfolders that contain another consumer. */
   private static List<Path> visibleFiles(Path folder, int depth) {
     List<Path> files = new ArrayList<>();
     for (Path entry : Folders.list(folder, "[!.]*")) {
@@ -99,7 +99,7 @@ public final class MisnamedFiles {
     return files;
   }
 
-  /** Backups such as a.test.yaml.orig do not count. */
+  /** Returns whether a file seems to contain tests. Backups like a.test.yaml.orig do not count. */
   private static boolean looksLikeTests(Path file) {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.matches(".*\\.tests?\\.ya?ml")

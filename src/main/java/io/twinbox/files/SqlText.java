@@ -6,18 +6,17 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * A statement in which comments and literals are recognised as the database does it, so that a
- * search for a name or an operator can skip them.
+ * Recognises the comments and string literals in SQL by the database's rules, so that a search for
+ * a name or an operator can skip them.
  */
 public final class SqlText {
 
-  /** What the database takes for a comment or a literal. */
   public enum Dialect {
     POSTGRESQL,
     BIGQUERY
   }
 
-  /** The prefix of a literal, as in {@code E'it\\'s'}. */
+  /** The prefixes that a PostgreSQL string literal can have, such as the E in {@code E'text'}. */
   private static final Set<String> PREFIXES = Set.of("e", "b", "x", "n");
 
   private static final Set<String> BIGQUERY_PREFIXES = Set.of("r", "b", "rb", "br");
@@ -27,7 +26,6 @@ public final class SqlText {
   private final StringBuilder code;
   private final StringBuilder uncommented;
 
-  /** Reads a statement for PostgreSQL. */
   public SqlText(String sql) {
     this(sql, Dialect.POSTGRESQL);
   }
@@ -44,8 +42,8 @@ public final class SqlText {
   }
 
   /**
-   * The text with spaces in place of comments and literals, and of non-alphanumerics in a quoted
-   * identifier. Positions and lines are those of the text.
+   * Returns the SQL with spaces in place of comments, string literals, and punctuation inside
+   * quoted identifiers. Offsets and line numbers are preserved.
    */
   public String code() {
     return code.toString();
@@ -57,12 +55,12 @@ public final class SqlText {
     return outer.equals(code) ? code : withoutBrackets(outer);
   }
 
-  /** The text with spaces in place of comments. Positions and lines are those of the text. */
+  /** Returns the SQL with spaces in place of comments. Offsets and line numbers are preserved. */
   public String uncommented() {
     return uncommented.toString();
   }
 
-  /** The text without the semicolon, the comments and trailing spaces. */
+  /** Returns the SQL without trailing semicolons, comments and whitespace. */
   public String withoutEnd() {
     int end = sql.length();
     while (end > 0 && isBlankOrSemicolon(uncommented.charAt(end - 1))) {
@@ -71,18 +69,17 @@ public final class SqlText {
     return sql.substring(0, end);
   }
 
-  /** Returns where the word, literal, comment or sign ends that begins at a position. */
+  /** Returns a function that maps the start offset of a token or comment to its end offset. */
   public static IntUnaryOperator tokens(String sql) {
     return new SqlText(sql)::skipPart;
   }
 
-  /** The text as it was given. */
   @Override
   public String toString() {
     return sql;
   }
 
-  /** The line of a position, counted from 1. */
+  /** Returns the 1-based line number of a character offset. */
   public int line(int position) {
     return Finding.line(sql, position);
   }
@@ -91,7 +88,7 @@ public final class SqlText {
     return Character.isWhitespace(c) || c == ';';
   }
 
-  /** Returns where the part that begins here ends. */
+  /** Scans the token or comment at {@code start}, and returns its end offset. */
   private int skipPart(int start) {
     char c = sql.charAt(start);
     if (sql.startsWith("--", start) || bigQuery && c == '#') {
@@ -171,7 +168,7 @@ public final class SqlText {
     return end;
   }
 
-  /** In PostgreSQL, comments can contain comments. */
+  /** Returns the end offset of a block comment. Comments nest in PostgreSQL, not in BigQuery. */
   private int endOfComment(int start) {
     int depth = 0;
     int i = start;
@@ -213,7 +210,7 @@ public final class SqlText {
     return sql.length();
   }
 
-  /** Such as {@code $$text$$} or {@code $body$text$body$}; but {@code $1} is a parameter. */
+  /** Skips a dollar-quoted string such as {@code $tag$text$tag$}, but not a parameter like $1. */
   private int dollarQuote(int start) {
     int tag = endOfWord(start + 1, false);
     if (tag == sql.length() || sql.charAt(tag) != '$' || Character.isDigit(sql.charAt(start + 1))) {

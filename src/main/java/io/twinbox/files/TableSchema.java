@@ -9,12 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads a DATASET.TABLE.schema.json. */
+/** Reads the schema of a BigQuery table from a file named DATASET.TABLE.schema.json. */
 public final class TableSchema {
 
   private TableSchema() {}
 
-  /** The file has a list of columns, or BigQuery's object for a schema or for a whole table. */
+  /** Reads the columns from a JSON array, or from BigQuery's schema object or table object. */
   public static List<JsonNode> columns(Path file) {
     List<JsonNode> columns;
     try {

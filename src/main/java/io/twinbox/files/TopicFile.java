@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Reads a project's files as UTF-8, whatever the machine's locale, and rejects other encodings.
- * They would silently change letters, so that a condition on them never matches.
+ * Reads a project's files as UTF-8, whatever the locale. Files in other encodings are rejected,
+ * because their non-ASCII letters would be garbled, and string comparisons would silently fail.
  */
 public final class TopicFile {
 
@@ -29,9 +29,8 @@ public final class TopicFile {
   private TopicFile() {}
 
   /**
-   * Returns the file's text without a byte-order mark, and with \n in place of \r as a line break.
-   *
-   * @throws StartupException with file and line, if it is missing or not UTF-8
+   * Returns a file's text without a byte-order mark, and with each lone \r replaced by \n. Throws a
+   * {@link StartupException} if the file is missing or not UTF-8.
    */
   public static String read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
@@ -45,12 +44,12 @@ public final class TopicFile {
     }
   }
 
-  /** The same for a file that is open already. */
+  /** Reads UTF-8 text from an open stream. The file name is used only in error messages. */
   public static String read(String file, InputStream in) throws IOException {
     return decode(file, bytes(file, in));
   }
 
-  /** Returns the content of a file in any encoding, unless it is too large. */
+  /** Returns a file's raw bytes, or throws if the file is larger than 100 MB. */
   public static byte[] bytes(String file, InputStream in) throws IOException {
     byte[] content = in.readNBytes(MAX_MEGABYTES * 1_000_000 + 1);
     if (content.length > MAX_MEGABYTES * 1_000_000) {
@@ -60,7 +59,7 @@ public final class TopicFile {
     return content;
   }
 
-  /** Returns enough of any file to tell what it is, with a character for each byte. */
+  /** Returns a file's first 4 MB as Latin-1, which is enough to recognise the kind of file. */
   public static String beginning(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       return new String(in.readNBytes(4_000_000), StandardCharsets.ISO_8859_1);
@@ -70,7 +69,7 @@ public final class TopicFile {
   }
 
   private static String decode(String file, byte[] content) {
-    // In UTF-16, every space and line break has a zero byte. UTF-8 text has none.
+    // Detect UTF-16 by its zero bytes, which do not occur in UTF-8 text.
     if (Bytes.contains(content, (byte) 0)) {
       throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);
     }

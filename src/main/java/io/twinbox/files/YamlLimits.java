@@ -19,24 +19,24 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 
 /**
- * Rejects YAML that would exhaust the stack or the memory, or that the library would reject without
- * naming the file. It reads the text as a stream, which needs neither.
+ * Rejects YAML that would exhaust the stack or the heap, or that SnakeYAML would reject without
+ * naming the file. The check itself is safe, because it uses a streaming parser.
  */
 public final class YamlLimits {
 
-  // The library's own limits, which Camel keeps.
+  // These are SnakeYAML's default limits, which also apply when Camel loads a route.
   private static final int MAX_CHARACTERS = 3 * 1024 * 1024;
   private static final int MAX_ALIASES = 50;
 
   private static final int MAX_DEPTH = 1000;
   private static final int MAX_VALUES = 3_000_000;
 
-  /** A list or a map that has not ended yet. */
+  /** A YAML list or map whose end the parser has not reached yet. */
   private record Open(Anchor anchor, long valuesBefore) {}
 
   private YamlLimits() {}
 
-  /** Leaves errors of syntax to whoever loads the text. */
+  /** Throws if the YAML exceeds a limit. Syntax errors are left for the YAML loader to report. */
   public static void check(String file, String text) {
     if (text.codePointCount(0, text.length()) > MAX_CHARACTERS) {
       throw limitExceeded(file, 1, MAX_CHARACTERS, "characters", "Split it.");
@@ -50,7 +50,7 @@ public final class YamlLimits {
           "YAML does not allow the character U+%04X".formatted(e.getCodePoint()),
           "Remove it.");
     } catch (MarkedYamlEngineException e) {
-      // The loader gets no further than this.
+      // Ignore the syntax error: the YAML loader will stop at the same place and report it.
     }
   }
 

@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jmx.export.annotation.ManagedOperation;
 import org.springframework.jmx.export.annotation.ManagedResource;
 
-/** What the page in {@code hawtio-static/twinbox} calls. Arguments and results are JSON. */
+/** The JMX backend of the web console (hawtio-static/twinbox). Arguments and results are JSON. */
 @ManagedResource(objectName = "io.twinbox:type=Console", description = "Serves the page Twinbox")
 public class Console {
 
@@ -73,8 +73,8 @@ public class Console {
   }
 
   /**
-   * @param consumer one of the topic's, or empty for that of this process
-   * @return a {@link SqlOperations.Result}, or an {@code error}
+   * Runs an operation for a consumer, or for this process's consumer if the name is empty. Returns
+   * JSON: a {@link SqlOperations.Result}, or an object with the field {@code error}.
    */
   @ManagedOperation(description = "Runs an operation, as a dry run unless commit is true")
   public String run(String operation, String arguments, String consumer, boolean commit)
@@ -96,9 +96,6 @@ public class Console {
     }
   }
 
-  /**
-   * @return {@code rows} with a {@code topic} and its {@code facts}, or an {@code error}
-   */
   @ManagedOperation(description = "Returns the overview of each other topic in the database")
   public String otherTopics() throws JsonProcessingException {
     try {
@@ -121,7 +118,7 @@ public class Console {
 
   private static String error(RuntimeException e) throws JsonProcessingException {
     boolean unavailable = SqlState.isTransient(e);
-    // The pool's own message says only that it has no connection.
+    // For an outage, show the underlying cause. The pool only says that it has no connection.
     String error = unavailable ? Causes.describe(e) : SqlOperations.message(e);
     return JSON.writeValueAsString(Map.of("error", error, "unavailable", unavailable));
   }

@@ -12,8 +12,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Records which pairs of totals the consumer has, and whether a nightly {@code reconcile} is
- * expected. A job that never starts cannot report that itself.
+ * Records which totals queries a consumer has, and whether the nightly {@code reconcile} job should
+ * compare them. This allows an alert for a job that never starts, and so cannot report anything.
  */
 class ExpectedPairs {
 
@@ -30,7 +30,10 @@ class ExpectedPairs {
     this.consumer = TopicSettings.reconciledAs(environment);
   }
 
-  /** Writes only once, so that an old pod does not undo what its successor has recorded. */
+  /**
+   * Stores the names of the consumer's totals queries. Each process does so only once, so that
+   * during a rollout an old pod does not overwrite what a new pod has stored.
+   */
   @Scheduled(fixedDelayString = "${twinbox.operate.sample-interval}")
   void recordOnce() {
     if (recorded || consumer.isEmpty()) {

@@ -31,9 +31,9 @@ import org.springframework.web.servlet.resource.ResourceResolverChain;
 import org.springframework.web.servlet.resource.TransformedResource;
 
 /**
- * Serves Hawtio's pages, and the JMX that they read through Jolokia. The servers that come with
- * both need Spring Boot 3. Spring Boot loads this class where it serves {@code /actuator}, which
- * can be a port of its own.
+ * Serves the Hawtio web UI, and the Jolokia endpoint through which it reads JMX. Their own Spring
+ * integrations require Spring Boot 3. This class is loaded in the context that serves {@code
+ * /actuator}, which may have a separate port.
  */
 @AutoConfiguration
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -42,16 +42,16 @@ class Hawtio {
   private static final String PATH = "/actuator/hawtio";
   private static final String INDEX = "index.html";
 
-  /** Makes {@code management.endpoints.web.exposure} apply. */
+  /** An empty endpoint that lets {@code management.endpoints.web.exposure} control Hawtio. */
   @WebEndpoint(id = "hawtio")
   static class Console {}
 
   @WebEndpoint(id = "jolokia")
   static class Jolokia {}
 
-  /** A port of its own does not get the customizers of the other. */
+  /** Configures login sessions on a separate management port, which inherits no customizers. */
   @Bean
-  @SuppressWarnings("UnnecessaryMethodReference") // Otherwise there would be two PersonalLogins.
+  @SuppressWarnings("UnnecessaryMethodReference") // Avoids a second PersonalLogin bean.
   static WebServerFactoryCustomizer<TomcatServletWebServerFactory> loginSessions(
       PersonalLogin login) {
     return login::customize;
@@ -109,7 +109,7 @@ class Hawtio {
         index, html.replace("\"/hawtio/", "\"" + path + "/").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The console has pages, such as {@code /jmx}, that exist only in the browser. */
+  /** Serves index.html for the console's client-side routes, such as {@code /jmx}. */
   private static class IndexForPages extends PathResourceResolver {
     @Override
     protected Resource resolveResourceInternal(

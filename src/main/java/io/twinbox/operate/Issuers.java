@@ -16,8 +16,8 @@ import org.springframework.security.oauth2.client.registration.ClientRegistratio
 import org.springframework.util.StringUtils;
 
 /**
- * The clients of {@code spring.security.oauth2.client}. Spring Boot would contact each issuer at
- * the start, and fail without it. Here, the first login does.
+ * Provides the OAuth clients configured in {@code spring.security.oauth2.client}. An issuer is
+ * first contacted at login, whereas Spring Boot would fail at startup if the issuer were down.
  */
 final class Issuers implements ClientRegistrationRepository {
 
@@ -63,12 +63,12 @@ final class Issuers implements ClientRegistrationRepository {
     }
   }
 
-  /** Spring Boot leaves a placeholder as it is if there is no value for it. */
+  /** Returns false for a blank value, and for a placeholder that Spring Boot could not resolve. */
   private static boolean isSet(String value) {
     return StringUtils.hasText(value) && !value.startsWith("${");
   }
 
-  /** Whether Spring Security knows the issuer, as it knows Google, or the settings describe it. */
+  /** Returns whether the issuer's endpoints are configured or, as for Google, built into Spring. */
   private boolean hasEndpoints(String id) {
     try {
       return isSet(findByRegistrationId(id).getProviderDetails().getJwkSetUri());
@@ -87,7 +87,7 @@ final class Issuers implements ClientRegistrationRepository {
     return PREFIX + String.join("_", kind, id.toUpperCase(Locale.ROOT).replace("-", ""), setting);
   }
 
-  /** The name to show for each client's id. */
+  /** Returns the display name of each OAuth client, by registration id. */
   Map<String, String> names() {
     Map<String, String> names = new TreeMap<>();
     settings

@@ -13,20 +13,20 @@ import org.springframework.security.oauth2.core.oidc.StandardClaimNames;
 import org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 
-/** Who may look and who may change. Each entry is an address or an {@code @domain}. */
+/** The console's read-only users and operators, each as an e-mail address or a whole domain. */
 record People(List<String> viewers, List<String> operators) {
 
   static final String VIEWER = "viewer";
   static final String OPERATOR = "operator";
 
-  /** Its message is for the person. */
+  /** A denied login, whose message is shown to the user. */
   static class Refusal extends OAuth2AuthenticationException {
     Refusal(String why) {
       super(new OAuth2Error("access_denied"), why);
     }
   }
 
-  /** Only ASCII: the Kelvin sign, for one, would become the k of another person's address. */
+  /** Allows only ASCII addresses: a Kelvin sign lower-cases to k, which allows impersonation. */
   private static final Pattern ADDRESS = Pattern.compile("[\\w.+'%&=#-]*@[\\w-]+(\\.[\\w-]+)*");
 
   static People of(TwinboxProperties.Operate settings) {
@@ -52,7 +52,7 @@ record People(List<String> viewers, List<String> operators) {
     return viewers.isEmpty() && operators.isEmpty();
   }
 
-  /** Returns the person, named by their address and with their role, or throws a refusal. */
+  /** Returns the user with the role viewer or operator, or throws if the user has no access. */
   OidcUser admit(OidcUser person) {
     String address = person.getEmail();
     if (address == null || !ADDRESS.matcher(address).matches()) {
@@ -74,7 +74,7 @@ record People(List<String> viewers, List<String> operators) {
         StandardClaimNames.EMAIL);
   }
 
-  /** Microsoft Entra ID has its own claim, which is about the address in the ID token. */
+  /** Returns whether the e-mail address is verified. Entra ID says so in the claim xms_edov. */
   private static boolean isVerified(OidcUser person) {
     OidcIdToken token = person.getIdToken();
     return person.getEmailVerified() != null
@@ -85,8 +85,8 @@ record People(List<String> viewers, List<String> operators) {
 
   private static boolean includes(List<String> entries, OidcUser person) {
     String address = person.getEmail().toLowerCase(Locale.ROOT);
-    // A private Google account can have a company's address, and keeps it when its owner leaves.
-    // Only accounts that an organisation manages have the claim hd.
+    // A private Google account can keep a company address after its owner has left. So allowing a
+    // domain admits only accounts that an organisation manages, which have the claim "hd".
     boolean isPrivate =
         String.valueOf(person.getClaims().get("iss")).endsWith("accounts.google.com")
             && !person.hasClaim("hd");

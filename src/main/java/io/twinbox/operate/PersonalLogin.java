@@ -37,15 +37,15 @@ import org.springframework.security.web.authentication.logout.LogoutFilter;
 import org.springframework.security.web.authentication.logout.SecurityContextLogoutHandler;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** People log in as themselves, with OpenID Connect. Also serves the page on which they do. */
+/** Configures the console's per-user login with OpenID Connect, and serves the login page. */
 final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
 
   private static final Logger log = LoggerFactory.getLogger(PersonalLogin.class);
 
-  /** An open console keeps its session alive, also after the issuer has closed the account. */
+  /** Logins expire, because an open browser tab would keep a disabled account's session alive. */
   private static final Duration MAX_LOGIN_AGE = Duration.ofHours(12);
 
-  /** Anybody can begin a login, which takes a session. They must not use up the memory. */
+  /** Limits memory use, because any anonymous visitor can create a session by starting a login. */
   private static final int MAX_SESSIONS = 2000;
 
   private static final String[] METRICS_AND_HEALTH = {
@@ -71,7 +71,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
 
   PersonalLogin(TwinboxProperties.Operate settings, Environment environment) {
     people = People.of(settings);
-    // The local run needs no login, whatever its folders say.
+    // Ignore the OAuth settings if no login is required, as with the command `twinbox run`.
     issuers = settings.loginRequired() ? new Issuers(environment) : null;
     if (isOn() && people.isEmpty()) {
       throw new StartupException(
@@ -91,7 +91,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
   @Override
   public void customize(TomcatServletWebServerFactory tomcat) {
     if (isOn()) {
-      // The browser comes back from the issuer's site, and would leave a Strict cookie out.
+      // Use SameSite=Lax, because browsers omit a Strict cookie on the redirect from the issuer.
       tomcat.getSettings().getSession().getCookie().setSameSite(Cookie.SameSite.LAX);
       tomcat.addContextCustomizers(
           context -> {
@@ -110,7 +110,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
                 .permitAll()
                 .requestMatchers(GET, METRICS_AND_HEALTH)
                 .authenticated()
-                // Viewer restricts what Jolokia does.
+                // Viewers may reach Jolokia, because Viewer.Restricted blocks their writes.
                 .requestMatchers(GET, "/actuator/hawtio/**")
                 .hasAnyAuthority(People.VIEWER, People.OPERATOR)
                 .requestMatchers(POST, "/actuator/jolokia/**", "/actuator/hawtio/jolokia/**")
@@ -149,7 +149,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
       response.sendRedirect(request.getContextPath() + "/login");
       return;
     }
-    // Elsewhere, this would make the browser ask for the shared password.
+    // Offer Basic auth only for metrics and health, so that the console shows no password prompt.
     if (request.getServletPath().matches("/actuator/(prometheus|health.*)")) {
       response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"Realm\"");
     }
@@ -173,7 +173,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
   private void failed(
       HttpServletRequest request, HttpServletResponse response, AuthenticationException failure)
       throws IOException {
-    // Only the code: a description may quote the issuer's response, with its tokens.
+    // Show only the error code, because the description may quote tokens from the issuer.
     String code =
         failure instanceof OAuth2AuthenticationException e
                 && e.getError().getErrorCode().matches("\\w{1,40}")
@@ -184,7 +184,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
             ? failure.getMessage()
             : "The login failed (%s). Try again. If it keeps failing, check the client's id and secret, and that Twinbox can reach the issuer."
                 .formatted(code);
-    // Without a session, no login has begun, and anybody could fill the log.
+    // Log only requests that have a login session, so that stray requests cannot flood the log.
     if (request.getSession(false) != null) {
       log.info("Refused a login: {}", why);
     }
@@ -214,7 +214,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
     response.getWriter().write(PAGE.formatted(htmlEscape(text), links));
   }
 
-  /** A filter, because the port of {@code /actuator} may have no controllers. */
+  /** Serves the login pages in a filter, because the management port may have no controllers. */
   private class Pages extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(

@@ -11,23 +11,22 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
- * Explains what a repair has skipped, and why. Runs in the repair's transaction.
- *
- * @param missed whether it has found nothing of what it was meant for, not even repaired already
+ * Explains what a repair (such as a replay) has skipped, and why. It is read in the repair's
+ * transaction. {@code missed} is true if no target was found, not even an already repaired one.
  */
 record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
 
-  /** Returns the groups of failures among a repair's ids, separated by commas. */
+  /** Returns the failure group ids (group-...) in a repair's arguments, separated by commas. */
   static String groupsIn(Map<String, String> arguments) {
     String ids = arguments.get("id") + "," + arguments.get("ids");
     return GROUP.matcher(ids).results().map(MatchResult::group).collect(Collectors.joining(","));
   }
 
   /**
-   * @param parameters those of the repair's statement
-   * @param asked the ids that the operator gave, as a PostgreSQL array, or null
+   * Finds out what the repair in the current transaction has skipped. {@code asked} holds the ids
+   * that the operator passed, as a PostgreSQL array, or is null if there were none.
    */
   static RepairNotes read(
       NamedParameterJdbcTemplate jdbc,
@@ -89,7 +88,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static List<String> skipped(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, String part) {
-    // There may be millions of them.
+    // Fetch only the first ten skipped ids, because there may be millions.
     List<Map<String, Object>> first =
         jdbc.queryForList(
             """
@@ -117,7 +116,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         lines.add("Skipped %s: %s.".formatted(id, why));
         continue;
       }
-      // The outbox has no stored messages and no message keys, so the id can only be an event's.
+      // In an outbox repair, an id can only refer to an event, so add the prefix "event:".
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
       lines.addAll(
           jdbc.query(
@@ -131,7 +130,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     return lines;
   }
 
-  /** Adds a prefix to those ids of stored messages that are ambiguous without it. */
+  /** Adds a prefix to each stored message's id that could be mistaken for another kind of id. */
   private static List<String> disambiguate(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, List<String> ids) {
     return jdbc.queryForList(

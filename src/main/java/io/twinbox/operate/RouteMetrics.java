@@ -20,9 +20,9 @@ import org.apache.camel.support.RoutePolicySupport;
 import org.springframework.stereotype.Component;
 
 /**
- * Camel's metrics of routes, with exchanges that are still running: {@code
- * camel.route.policy.long.task} shows one that never ends. Camel's own policy formats four strings
- * for each exchange and route, which takes a tenth of a message's processor time.
+ * Records Camel's route metrics, including {@code camel.route.policy.long.task}, which reveals
+ * stuck exchanges. This replaces Camel's own policy, which formats four strings per exchange and
+ * route, at a tenth of a message's CPU time.
  */
 @Component
 class RouteMetrics implements RoutePolicyFactory {
@@ -35,11 +35,11 @@ class RouteMetrics implements RoutePolicyFactory {
 
   @Override
   public RoutePolicy createRoutePolicy(CamelContext camel, String routeId, NamedNode definition) {
-    // The routes consume and apply already cover it.
+    // Skip the route "attempt", because the metrics of "consume" and "apply" already cover it.
     return routeId.equals("attempt") ? null : new Policy();
   }
 
-  /** A route may call itself. */
+  /** The timer of one route execution. It links to the enclosing one, as routes can recurse. */
   private record Run(LongTaskTimer.Sample sample, Run outer) implements SafeCopyProperty {
     @Override
     public Run safeCopy() {

@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of the comment with which a statement begins: its description, or an {@code @name} with
- * what follows.
- *
- * @param line where it begins, counted from 1
- * @param text in one line
+ * One entry of an SQL file's leading comment: the description, or a tag that starts with an at
+ * sign. It has its 1-based starting line, and its text joined into one line.
  */
 record SqlHeader(int line, String text) {
 
@@ -26,7 +23,7 @@ record SqlHeader(int line, String text) {
         parts.add(new SqlHeader(i + 1, text));
         open = true;
       } else if (lines[i].isBlank()) {
-        // Comments further down are about the statement.
+        // A blank line ends the header entry. Later comments describe the SQL, so ignore them.
         open = false;
       } else if (open && !text.isEmpty()) {
         parts.set(last, new SqlHeader(parts.get(last).line(), parts.get(last).text() + " " + text));
@@ -35,7 +32,7 @@ record SqlHeader(int line, String text) {
     return parts;
   }
 
-  /** A comment's line without {@code --}, or the stars and slashes of a block. */
+  /** Strips the SQL comment markers from a line. */
   private static String text(String line) {
     return line.replaceFirst("^(-{2,}|/\\*+|\\*+(?!/))", "").replaceFirst("\\*+/$", "").strip();
   }

@@ -17,7 +17,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What somebody can do who may only look. */
+/** Enforces read-only access for console users who have the role viewer. */
 final class Viewer {
 
   private static final Pattern AUDITED = Pattern.compile("(?i)twinbox_audit_add|audited_look");
@@ -30,7 +30,7 @@ final class Viewer {
         && AuthorityUtils.authorityListToSet(login.getAuthorities()).contains(People.VIEWER);
   }
 
-  /** Whether the caller is a viewer, and the operation a repair or a look at a payload. */
+  /** Returns whether a read-only user is asking to change data or to see a payload. */
   static boolean isRefused(SqlFile operation) {
     return isCurrentUser()
         && (AUDITED.matcher(operation.sql()).find()
@@ -38,9 +38,7 @@ final class Viewer {
                 .anyMatch(field -> field.name().equals("reason") && field.required()));
   }
 
-  /**
-   * For a viewer, PostgreSQL refuses any write, also by an operation that does not look like it.
-   */
+  /** Runs an operation. For a viewer, a read-only transaction also blocks undeclared writes. */
   static <T> T guard(SqlFile operation, DataSource dataSource, Supplier<T> run) {
     if (!isCurrentUser()) {
       return run.get();
@@ -59,7 +57,8 @@ final class Viewer {
             return run.get();
           });
     } catch (RuntimeException e) {
-      // The pool closes a connection that refuses to write, so the rollback fails too.
+      // Use the original error: the pool closes a connection after a read-only error, so the
+      // rollback fails too.
       Throwable first = e instanceof TransactionSystemException t ? t.getOriginalException() : e;
       throw SqlState.isReadOnly(first) ? refusal() : e;
     }
@@ -71,13 +70,13 @@ final class Viewer {
             .formatted(JmxOperations.login()));
   }
 
-  /** Narrows Jolokia's policy for viewers. */
+  /** Restricts the JMX requests that read-only users can make through Jolokia. */
   record Restricted(Restrictor policy) implements Restrictor {
 
     private static final Set<RequestType> TYPES =
         Set.of(RequestType.VERSION, RequestType.LIST, RequestType.SEARCH, RequestType.READ);
 
-    /** By domain and type. Other dumps of a route can resolve its placeholders, such as keys. */
+    /** The JMX operations open to viewers. Route dumps that could reveal secrets are left out. */
     private static final Map<String, Set<String>> OPERATIONS =
         Map.of(
             "io.twinbox:Console", Set.of("describe", "run", "otherTopics"),
@@ -88,7 +87,7 @@ final class Viewer {
     public boolean isOperationAllowed(ObjectName bean, String operation) {
       String kind = bean.getDomain() + ":" + bean.getKeyProperty("type");
       if (isCurrentUser() && !OPERATIONS.getOrDefault(kind, Set.of()).contains(operation)) {
-        // Hawtio shows its message.
+        // Throw instead of returning false, so that Hawtio shows the reason to the user.
         throw refusal();
       }
       return policy.isOperationAllowed(bean, operation);

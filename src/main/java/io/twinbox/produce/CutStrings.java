@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** JSON whose long strings are cut off as they are read, so that they never fill the memory. */
+/** Truncates long strings in a JSON stream while reading, so that they cannot fill the heap. */
 final class CutStrings extends FilterInputStream {
 
   private final int maxLength;
@@ -12,12 +12,10 @@ final class CutStrings extends FilterInputStream {
   private boolean isCut;
   private int length;
 
-  /** -1 after a backslash; otherwise how many digits of an escape sequence follow. */
+  /** The number of hex digits left in the current Unicode escape, or -1 after a backslash. */
   private int escape;
 
-  /**
-   * @param maxLength in bytes of UTF-8, of which an escape sequence counts as one
-   */
+  /** Limits strings to {@code maxLength} UTF-8 bytes. An escape sequence counts as one byte. */
   CutStrings(InputStream json, int maxLength) {
     super(json);
     this.maxLength = maxLength;

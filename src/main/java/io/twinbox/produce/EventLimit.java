@@ -17,9 +17,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/**
- * Fails a run before it queues anything if it has more new events than twinbox.produce.max-events.
- */
+/** Fails a run of `produce` before it emits anything if it would exceed max-events. */
 @Component("eventLimit")
 @ConditionalOnRouteSet("produce")
 public class EventLimit {
@@ -70,7 +68,11 @@ public class EventLimit {
     }
   }
 
-  /** A scheduled run would use up what produce-allow allows, so a backfill has its own option. */
+  /**
+   * Fails a backfill that would emit more events than --max-events allows. The command
+   * produce-allow does not raise this limit, because a scheduled run could use up its one-time
+   * allowance.
+   */
   private void checkBackfill(Pages pages, String program) {
     String from = settings.getProperty("twinbox.produce.from");
     String until = settings.getProperty("twinbox.produce.until");
@@ -90,7 +92,7 @@ public class EventLimit {
     return limit != null && Edition.includes(settings, Edition.V0_9) ? limit : Long.MAX_VALUE;
   }
 
-  /** Returns how many events the earlier steps and attempts of a backfill have queued. */
+  /** Returns how many events the earlier steps and attempts of a backfill have emitted. */
   public static long queued(JdbcTemplate jdbc, Environment settings, String from, String until) {
     String topic = settings.getProperty("topic.name");
     String source = settings.getProperty("twinbox.source");
@@ -116,7 +118,10 @@ public class EventLimit {
         Math.max(limit, allowed));
   }
 
-  /** With the exact number, a table that keeps growing would never get through. */
+  /**
+   * Returns advice on how to let one run exceed the event limit. The suggested number includes a
+   * margin, because the source table may grow before the next run.
+   */
   public static String remedy(String program, long events, long limit) {
     return "If they are right, allow one run to queue them%s: `%s produce-allow --events=%d --reason=previewed`"
         .formatted(

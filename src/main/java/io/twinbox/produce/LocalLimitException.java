@@ -1,9 +1,9 @@
 package io.twinbox.produce;
 
-/** The local BigQuery lacks something that a query needs. The query may well be right. */
+/** Thrown if the local BigQuery stand-in does not support a query, which may still be valid. */
 public final class LocalLimitException extends IllegalStateException {
 
-  /** How the local BigQuery begins such an error. */
+  /** The prefix of the error messages that the BigQuery stand-in gives for unsupported SQL. */
   public static final String START = "The local BigQuery ";
 
   private static final long serialVersionUID = 1L;

@@ -16,7 +16,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Follows {@code twinbox.produce.schedule}. */
+/** Runs the route `produce` at the times set in {@code twinbox.produce.schedule}. */
 @Component("produceTicks")
 @ConditionalOnRouteSet({"produce", "maintain"})
 public class ProduceTicks {
@@ -33,7 +33,7 @@ public class ProduceTicks {
     this.hasQuery = !source.isEmpty() && Folders.hasQuery(TopicSettings.folder(settings));
   }
 
-  /** Runs in maintain, because a CronJob that never starts cannot report that it is due. */
+  /** Records when `produce` is next due, so that a CronJob that never starts can be noticed. */
   @Scheduled(fixedDelayString = "1m")
   void report() {
     try {

@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
-/** A query that BigQuery has accepted in a dry run, which is free, and that can be run once. */
+/** A BigQuery query that has passed a free dry run, and can now be executed once. */
 public final class QueryJob {
 
-  /** For a job whose byte count BigQuery hides. */
+  /** The warning to show when BigQuery does not report how many bytes it billed for a job. */
   static final String ROW_LEVEL_SECURITY =
       "BigQuery hides the byte count of this query, as it does for tables with row-level security."
           + " Rows are missing without an error unless a row access policy grants all of them to"
@@ -45,8 +45,8 @@ public final class QueryJob {
     this.explanation = explanation;
     Job dryRun = bigQuery.create(JobInfo.of(query.toBuilder().setDryRun(true).build()));
     plan = dryRun.getStatistics();
-    // With an id of our own, a request that is sent twice starts one job. Without the location,
-    // BigQuery would look for the job in US and EU only.
+    // Choose the job id here, so that a retried request cannot start a second job. Set the location
+    // too, because BigQuery would otherwise look for the job only in US and EU.
     id =
         JobId.newBuilder()
             .setJob("twinbox-" + UUID.randomUUID())
@@ -54,12 +54,12 @@ public final class QueryJob {
             .build();
   }
 
-  /** The columns and the estimated cost. */
+  /** Returns the result of the dry run, which has the query's columns and estimated cost. */
   public QueryStatistics plan() {
     return plan;
   }
 
-  /** Tells a person what the query will cost, and throws if that is more than its limit. */
+  /** Reports the query's estimated cost in bytes, and throws if the cost exceeds the limit. */
   public void announceCost(Consumer<String> report, String limitedBy) {
     Long bytes = plan.getTotalBytesProcessed();
     report.accept(
@@ -73,11 +73,7 @@ public final class QueryJob {
     }
   }
 
-  /**
-   * Returns when the query has succeeded.
-   *
-   * @return the bytes billed, or null if BigQuery hides them
-   */
+  /** Runs the query to completion. Returns the bytes billed, or null if BigQuery hides them. */
   public Long run(Consumer<String> warning) throws InterruptedException {
     try {
       Job job = bigQuery.create(JobInfo.of(id, query));
@@ -96,13 +92,12 @@ public final class QueryJob {
     return billed;
   }
 
-  /** Begins to read the result of a topic's query. */
   public Pages pages(Progress progress) {
     return new Pages(
         readAhead(), plan.getSchema().getFields().stream().map(Field::getName).toList(), progress);
   }
 
-  /** Reads the result. Values are strings or null, except that a column payload has bytes. */
+  /** Passes each result row to a callback. Values are strings or null; `payload` is a byte[]. */
   public void forEachRow(Progress progress, Consumer<Object[]> row) {
     readAhead()
         .forEachRemaining(
@@ -116,7 +111,7 @@ public final class QueryJob {
     TableId result = ((QueryJobConfiguration) done.getConfiguration()).getDestinationTable();
     FieldList columns = plan.getSchema().getFields();
     ResultTable source = new ResultTable(bigQuery.getOptions(), result, columns, explanation);
-    // Needs no shutdown, because each thread ends with its page.
+    // This executor needs no shutdown, because each thread ends after fetching one page.
     SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("bigquery-page-");
     threads.setDaemon(true);
     threads.setConcurrencyLimit(ReadAhead.PAGES);
@@ -124,8 +119,8 @@ public final class QueryJob {
   }
 
   /**
-   * Whether a run that has thrown is known to cost nothing. BigQuery does not bill a job that it
-   * has rejected or that has failed, unless it was stopped. It does bill one that we lost track of.
+   * Returns whether a failed query is known to have cost nothing. BigQuery does not bill rejected
+   * or failed jobs, but may bill a cancelled job, or a job whose status Twinbox cannot read.
    */
   public boolean failedForFree() {
     try {

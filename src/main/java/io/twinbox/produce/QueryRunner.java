@@ -18,14 +18,14 @@ public final class QueryRunner {
   private static final int MAX_LABEL_LENGTH = 63;
   private static final Pattern POSITION = Pattern.compile(" at \\[(\\d+:\\d+)]");
 
-  /** Such as "Bad int64 value: 4711", which may be from a payload. */
+  /** Matches errors like "Bad int64 value: 4711", whose value may be payload data to redact. */
   private static final Pattern UNREADABLE_VALUE =
       Pattern.compile(
           "((?:Bad|Invalid) (?:\\w+ value|(?:date|time|datetime|timestamp)(?=:| string))"
               + "|Failed to parse input string).*?(?= at \\[|$)",
           Pattern.DOTALL);
 
-  /** BigQuery's errors for a query that would succeed over a shorter range. */
+  /** Matches BigQuery's errors for a query that could succeed over a shorter time range. */
   private static final Pattern RANGE_TOO_LARGE =
       Pattern.compile("Response too large|Resources exceeded|(Job|Operation) timed out");
 
@@ -34,8 +34,8 @@ public final class QueryRunner {
   private final String readLess;
 
   /**
-   * @param topic labels the jobs, so that their cost can be found in BigQuery's billing data
-   * @param readLess what to do if a query asks for more than BigQuery can do at once
+   * Labels jobs with the topic, so that their cost can be found in BigQuery's billing data. {@code
+   * readLess} is the advice to append to the error when a query exceeds BigQuery's limits.
    */
   QueryRunner(BigQuery bigQuery, String topic, String readLess) {
     this.bigQuery = bigQuery;
@@ -44,7 +44,6 @@ public final class QueryRunner {
     this.readLess = readLess;
   }
 
-  /** Uses the Google Cloud project and the topic of a folder's settings. */
   public QueryRunner(Environment settings, String readLess) {
     this(
         BigQueryConfiguration.client(
@@ -62,18 +61,12 @@ public final class QueryRunner {
     return project;
   }
 
-  /**
-   * Has BigQuery check a query and estimate its cost, which is free.
-   *
-   * @param file the query's, for errors
-   */
+  /** Validates a query and estimates its cost, for free. The file name is used only in errors. */
   public QueryJob dryRun(String file, QueryJobConfiguration.Builder query) {
     return dryRun(file, query, error -> error);
   }
 
-  /**
-   * @param relocate gives an error the position that it has in the file
-   */
+  /** Dry-runs a rewritten query. {@code relocate} maps error positions to the original file. */
   public QueryJob dryRun(
       String file, QueryJobConfiguration.Builder query, UnaryOperator<String> relocate) {
     QueryJobConfiguration labelled =
@@ -88,7 +81,7 @@ public final class QueryRunner {
     }
   }
 
-  /** One line that names file, line and column, as far as BigQuery does. */
+  /** Converts a BigQuery error to the form file:line:column: message, with data redacted. */
   private IllegalStateException explain(
       String file, BigQueryException failure, UnaryOperator<String> relocate) {
     String message =

@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import org.springframework.core.env.Environment;
 
 /**
- * Runs a topic's query over a time range, for produce and for preview. A dry run comes first. It is
- * free and finds mistakes in the query, its columns and its price.
+ * Runs a topic's BigQuery query over a time range, for the commands produce and preview. A free dry
+ * run first checks the query's syntax, columns and cost.
  */
 public final class RangeQuery {
 
-  /** What BigQuery bills for a small query. */
+  /** The minimum that BigQuery bills for a query. */
   private static final long MIN_BYTES_BILLED = 10 * 1024 * 1024;
 
   private static final String UNKNOWN_COST =
@@ -40,9 +40,10 @@ public final class RangeQuery {
   }
 
   /**
-   * @param range has since, until and max_bytes_billed, and the watermark unless it is a backfill's
-   * @param cost gets the bytes billed whenever more is known about them, or null if BigQuery hides
-   *     them
+   * Runs the query, and returns the pages of its result.
+   *
+   * @param range has the keys since, until, max_bytes_billed and, except in a backfill, watermark
+   * @param cost receives each new estimate of the bytes billed, or null if BigQuery hides them
    */
   public Pages run(
       Map<?, ?> range, Consumer<Long> cost, Consumer<String> progress, Consumer<String> warnings)
@@ -59,7 +60,7 @@ public final class RangeQuery {
     Long bytes = job.plan().getTotalBytesProcessed();
     assertAffordable(bytes, maxBytesBilled);
 
-    // BigQuery bills the job even if we lose track of it.
+    // Record the estimated cost first, because BigQuery bills the job even if its result is lost.
     cost.accept(bytes == null ? null : Math.max(bytes, MIN_BYTES_BILLED));
     try {
       cost.accept(job.run(warning -> warnings.accept(file.getFileName() + ": " + warning)));
@@ -80,9 +81,7 @@ public final class RangeQuery {
     return ((Timestamp) timestamp).toInstant();
   }
 
-  /**
-   * @param bytes null if BigQuery does not report them, as for tables with row-level security
-   */
+  /** Throws if the estimate exceeds the cost limit. With row-level security, bytes is null. */
   private void assertAffordable(Long bytes, long maxBytesBilled) {
     if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
       throw new IllegalStateException(

@@ -11,33 +11,30 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Reads a result in order, with several pages on their way at once: BigQuery takes longer to return
- * a page than PostgreSQL to store it.
+ * Iterates over a query result in order while prefetching several pages in parallel, because
+ * BigQuery takes longer to return a page than PostgreSQL takes to store it.
  */
 final class ReadAhead implements Iterator<ReadAhead.Page> {
 
-  /** A response has at most 10 MB, so this also limits the memory if rows suddenly get larger. */
+  /** How many pages to prefetch. This also bounds memory, as a response has at most 10 MB. */
   static final int PAGES = 6;
 
-  /** Larger pages would not fit into PostgreSQL's work_mem, and go through temporary files. */
+  /** The target page size. Larger pages would exceed PostgreSQL's work_mem and spill to disk. */
   static final long PAGE_BYTES = 2_000_000;
 
   static final int FIRST_PAGE_ROWS = 1_000;
 
-  /** What a row needs besides its values. */
+  /** The estimated memory overhead of a row, in addition to its values. */
   private static final int ROW_BYTES = 200;
 
   private static final int MAX_EMPTY_RESPONSES = 5;
 
-  /** Returns rows from an index on. Like BigQuery, it may return fewer than were asked for. */
+  /** Fetches result rows from a start index. It may return fewer rows than requested. */
   interface Source {
     Page rows(long index, long count);
   }
 
-  /**
-   * @param rows whose values are strings, bytes or null
-   * @param totalRows of the whole result
-   */
+  /** One page of rows (strings, bytes or nulls), with the row count of the whole result. */
   record Page(List<Object[]> rows, long totalRows) {
 
     long bytes() {
@@ -63,11 +60,11 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
   ReadAhead(Source source, Executor executor) {
     this.source = source;
     this.executor = executor;
-    // The first response tells how many rows there are, and how large.
+    // Request only one page at first, to learn the number and size of the rows.
     request(FIRST_PAGE_ROWS, 1);
   }
 
-  /** True at first: an empty result has one empty page. */
+  /** Returns whether a page is left. Even an empty result has one page, without rows. */
   @Override
   public boolean hasNext() {
     return !requests.isEmpty();
@@ -79,7 +76,7 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
     Request request = requests.remove();
     returned += page.rows().size();
     if (returned < request.end()) {
-      // The rows are larger than expected, so the later requests ask for too many.
+      // The page was cut short by large rows, so cancel the prefetches and request smaller pages.
       requests.forEach(later -> later.page().cancel(false));
       requests.clear();
       requested = returned;
@@ -99,7 +96,7 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
     }
   }
 
-  /** Reads the same result from its start, which BigQuery does not bill. */
+  /** Returns a new iterator over the same query result. BigQuery does not bill rereading. */
   ReadAhead again() {
     return new ReadAhead(source, executor);
   }
@@ -112,7 +109,7 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
     requested = end;
   }
 
-  /** Asks again for the rows that a response has left out, until it has all or enough. */
+  /** Fetches a range of rows, with further requests until it is complete or has enough bytes. */
   private Page read(long start, long end, long enoughBytes) {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;

@@ -35,16 +35,16 @@ import java.util.function.Function;
 final class ResultTable implements ReadAhead.Source {
 
   /**
-   * A value can have 100 MB. What is left of it is still too large for Pub/Sub, even after Base64
-   * is decoded, so its row is rejected.
+   * Values, which can have 100 MB, are truncated to this size. A truncated value is still too large
+   * for Pub/Sub, even after Base64 decoding, so its row is rejected rather than published.
    */
   private static final int MAX_VALUE_BYTES = 14_000_000;
 
   private static final JsonFactory JSON = new JsonFactory();
 
   /**
-   * All readers in a project share a quota of rows and bytes. The client's default would give up
-   * before a minute's quota is renewed, and the query would be billed again.
+   * Retries long enough for BigQuery's per-minute read quota, which a whole project shares, to
+   * renew. The client's default would give up sooner, and the query would be run and billed again.
    */
   private static final RetrySettings RETRIES =
       ServiceOptions.getDefaultRetrySettings().toBuilder()
@@ -58,9 +58,7 @@ final class ResultTable implements ReadAhead.Source {
   private final FieldList columns;
   private final Function<BigQueryException, RuntimeException> explanation;
 
-  /**
-   * @param explanation turns a failure into one that is safe to log
-   */
+  /** Creates a reader. {@code explanation} converts errors to exceptions that are safe to log. */
   ResultTable(
       BigQueryOptions client,
       TableId table,
@@ -108,7 +106,7 @@ final class ResultTable implements ReadAhead.Source {
     }
   }
 
-  /** Reads <code>{"totalRows": "1", "rows": [{"f": [{"v": "a"}, {"v": null}]}]}</code>. */
+  /** Parses a response like <code>{"totalRows": "1", "rows": [{"f": [{"v": "a"}]}]}</code>. */
   private ReadAhead.Page page(JsonParser json) throws IOException {
     List<Object[]> rows = new ArrayList<>();
     long totalRows = -1;
@@ -130,7 +128,7 @@ final class ResultTable implements ReadAhead.Source {
       }
     }
     if (totalRows < 0) {
-      // Taking it for the end of the result would lose rows.
+      // Fail, because treating a response without totalRows as the last page would lose rows.
       throw new IOException("BigQuery's response does not say how many rows there are");
     }
     return new ReadAhead.Page(rows, totalRows);
@@ -144,7 +142,7 @@ final class ResultTable implements ReadAhead.Source {
     }
     return column.getType().getStandardType() == StandardSQLTypeName.TIMESTAMP
         ? value.getTimestampInstant().toString()
-        // PostgreSQL has no NUL in texts. produce_check_rows rejects rows with its symbol.
+        // PostgreSQL cannot store NUL, so use U+2400, for which produce_check_rows rejects the row.
         : value.getStringValue().replace('\0', '\u2400');
   }
 }

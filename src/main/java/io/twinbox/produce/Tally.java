@@ -16,12 +16,10 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Finds out what a run would do with the rows of a query, and queues nothing. */
+/** Counts how many query rows would be emitted, skipped or rejected, without emitting any. */
 public final class Tally implements AutoCloseable {
 
-  /**
-   * @param example an event key, with the reason if its row is rejected
-   */
+  /** The number of rows in one state, with a sample event key and any reason for its rejection. */
   public record Count(String state, long rows, String meaning, String example) {}
 
   private final NamedParameterJdbcTemplate jdbc;
@@ -30,8 +28,8 @@ public final class Tally implements AutoCloseable {
   private int pages;
 
   /**
-   * @param fields those of the payloads to keep
-   * @param keepsContent whether to keep the whole events, too
+   * Creates a temporary table for the query's rows. It stores the given payload fields and, if
+   * {@code keepsContent} is true, the complete events.
    */
   public Tally(
       Connection connection, Environment settings, List<String> fields, boolean keepsContent) {
@@ -61,7 +59,7 @@ public final class Tally implements AutoCloseable {
         parameters.addValues(page).addValue("fields", fields).addValue("page", ++pages));
   }
 
-  /** Returns the values as an array in PostgreSQL's notation, with NULL for one that is empty. */
+  /** Returns a row's selected fields as a PostgreSQL array literal. Empty fields become NULL. */
   private String fields(Map<String, Object> page, int row) {
     Map<String, Object> values = new HashMap<>(Map.of("topic_name", parameters.getValue("topic")));
     if (page.get("topic_name") instanceof String[] topics && topics[row] != null) {
@@ -83,7 +81,7 @@ public final class Tally implements AutoCloseable {
         .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /** The new events come first. */
+  /** Returns the number of rows in each state. The first entry counts the new events. */
   public List<Count> count() {
     return jdbc.query(statement("count"), new DataClassRowMapper<>(Count.class));
   }

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.core.env.Environment;
 
-/** A topic's {@code query.sql}, and what makes it one that can be run again and again. */
+/** Loads a topic's {@code query.sql}, and validates its time range filter and its columns. */
 public final class TopicQuery {
 
   static final Map<String, List<StandardSQLTypeName>> COLUMNS =
@@ -40,7 +40,7 @@ public final class TopicQuery {
   private static final Map<String, Pattern> TIME_RANGE =
       Map.of("@since", parameter("since"), "@until", parameter("until"));
 
-  /** In queries of 0.1.0, which have BETWEEN @watermark AND @last. */
+  /** Matches the parameter `watermark`, which queries for Twinbox 0.1.0 use instead of `since`. */
   private static final Pattern WATERMARK = parameter("watermark");
 
   private static final Pattern ORDERED =
@@ -66,9 +66,7 @@ public final class TopicQuery {
     return Pattern.compile("(?<!@)@\\s*`?" + name + "\\b", Pattern.CASE_INSENSITIVE);
   }
 
-  /**
-   * @throws StartupException if {@link #check} finds a mistake
-   */
+  /** Reads the query, and throws if it lacks a time range filter or has invisible characters. */
   public static TopicQuery read(Path file, Environment settings) {
     TopicQuery query = new TopicQuery(file, settings);
     String code = query.sql.code();
@@ -86,7 +84,7 @@ public final class TopicQuery {
               .formatted(missing),
           "Add a condition such as updated_at >= @since AND updated_at < @until.");
     }
-    // BigQuery accepts other whitespace, too.
+    // BigQuery accepts all Unicode spaces, so look only for other invisible characters.
     int invisible = Invisible.find(code.replaceAll("\\p{Zs}", " "));
     if (invisible >= 0) {
       throw new StartupException(
@@ -98,7 +96,7 @@ public final class TopicQuery {
     return query;
   }
 
-  /** Finds the mistakes that can be found without BigQuery. */
+  /** Finds the mistakes in a query file that can be detected without contacting BigQuery. */
   public static List<Finding> check(Path file, Environment settings) {
     try {
       TopicQuery query = read(file, settings);
@@ -127,12 +125,12 @@ public final class TopicQuery {
             });
   }
 
-  /** Returns the guard of its LIMIT, for one run. */
+  /** Returns a new check, valid for one run, that the query's LIMIT does not lose rows. */
   RowLimit limit() {
     return new RowLimit(sql);
   }
 
-  /** The code of the outermost query, without what it has in parentheses. */
+  /** Returns the outermost query, with everything in parentheses replaced by spaces. */
   private static String outermost(String code) {
     StringBuilder outside = new StringBuilder();
     int depth = 0;
@@ -147,7 +145,7 @@ public final class TopicQuery {
     return allInParentheses ? outermost(code.substring(open + 1, close)) : outside.toString();
   }
 
-  /** The query as it is, for the rows of a time range. */
+  /** Returns a job configuration for the query, with the time range bound to its parameters. */
   public QueryJobConfiguration.Builder rows(Instant since, Instant until) {
     return QueryJobConfiguration.newBuilder(text)
         .addNamedParameter("since", timestamp(since))
@@ -156,23 +154,19 @@ public final class TopicQuery {
         .addNamedParameter("last", timestamp(until));
   }
 
-  /** Camel's own component would bind a DATE. */
+  /** Creates a TIMESTAMP parameter. Camel's BigQuery component would bind a DATE instead. */
   public static QueryParameterValue timestamp(Instant time) {
     return QueryParameterValue.timestamp(
         time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000);
   }
 
-  /**
-   * Returns the query without its end.
-   *
-   * @throws StartupException if it is a script
-   */
+  /** Returns the SQL without a trailing semicolon, or throws if it is not a single SELECT. */
   public String select() {
     assertSingleSelect();
     return sql.withoutEnd();
   }
 
-  /** Selects from the query's result. BigQuery allows WITH RECURSIVE only at the top. */
+  /** Wraps the query in a SELECT. WITH RECURSIVE stays at the top level, as BigQuery requires. */
   String select(String columns) {
     List<Token> tokens = Token.read(sql);
     int i = 1;
@@ -189,9 +183,7 @@ public final class TopicQuery {
     return dryRun(runner, query, error -> error);
   }
 
-  /**
-   * @param relocate takes the position in an error back to where it was before the caller's edits
-   */
+  /** Dry-runs an edited query. {@code relocate} maps error positions to the unedited query. */
   public QueryJob dryRun(
       QueryRunner runner, QueryJobConfiguration.Builder query, UnaryOperator<String> relocate) {
     QueryJob job = runner.dryRun(file, query, error -> source.relocate(relocate.apply(error)));

@@ -20,7 +20,10 @@ public final class ClosingStreams implements ClientInterceptor {
 
   private static final int MAX_CLOSES = 5;
 
-  /** The client waits at most 10 s between streams, so after this time one has stayed open. */
+  /**
+   * If no stream has closed for this long, the subscriber has recovered: Google's client reconnects
+   * within 10 seconds, so a stream must have stayed open.
+   */
   private static final long RECOVERED_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final Ticker clock;

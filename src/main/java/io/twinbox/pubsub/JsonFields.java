@@ -11,21 +11,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads a few values of a JSON document as they are written. Keys of messages are made of them, so
- * the result must never change.
+ * Extracts fields from a JSON document, exactly as they are written. Message keys for deduplication
+ * are built from the values, so the results must never change between versions.
  *
- * @param fields such as payload.customer.id, where payload is the name of the document
+ * @param fields dotted paths that start with the document's name, such as payload.customer.id
  */
 public record JsonFields(List<String> fields) {
 
-  /** The limit applies to these fields. All other strings are skipped without being read. */
+  /** The string length limit affects only extracted fields, as the parser skips other strings. */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(100_000).build())
           .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .build();
 
-  /** Returns none unless it is one JSON document: a second would have its own identity. */
+  /**
+   * Returns the fields' values, or an empty map unless the input is exactly one JSON document. A
+   * key taken from the first of several documents would not identify the rest.
+   */
   public Map<String, String> in(String name, InputStream document) {
     Map<String, String> values = new HashMap<>();
     try (JsonParser json = JSON.createParser(document)) {
@@ -36,7 +39,7 @@ public record JsonFields(List<String> fields) {
     }
   }
 
-  /** Reads the next value, which is at this path. A field that occurs twice counts as empty. */
+  /** Collects the wanted fields in the next JSON value. A duplicate field counts as empty. */
   private void read(JsonParser json, String path, Map<String, String> values) throws IOException {
     JsonToken token = json.nextToken();
     if (fields.contains(path)) {

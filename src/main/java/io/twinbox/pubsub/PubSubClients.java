@@ -19,7 +19,6 @@ import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
-/** Creates Google's clients of Pub/Sub. */
 @Component
 @ConditionalOnRouteSet({"consume", "dispatch"})
 public class PubSubClients {
@@ -34,14 +33,11 @@ public class PubSubClients {
     this.endpoint = endpoint.isBlank() || endpoint.contains(":") ? endpoint : endpoint + ":443";
   }
 
-  /**
-   * @param interceptors see Pub/Sub's responses
-   */
   public Subscriber.Builder newSubscriber(
       String subscription, MessageReceiver receiver, ClientInterceptor... interceptors) {
     Subscriber.Builder builder = Subscriber.newBuilder(subscription, receiver);
     List<ClientInterceptor> all = new ArrayList<>(List.of(interceptors));
-    // The client's own settings, and the interceptors.
+    // Adding interceptors requires a custom channel, so repeat the Pub/Sub client's defaults.
     InstantiatingGrpcChannelProvider.Builder channels =
         SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
             .setMaxInboundMessageSize(20 * 1024 * 1024)
@@ -60,9 +56,7 @@ public class PubSubClients {
     return builder.setChannelProvider(channels.build());
   }
 
-  /**
-   * @param timeout for a call, including its retries
-   */
+  /** Creates a client for publishing. The timeout covers a request including all its retries. */
   public TopicAdminClient newTopicClient(Duration timeout) throws IOException {
     TopicAdminSettings.Builder settings = TopicAdminSettings.newBuilder();
     if (!emulatorHost.isBlank()) {
@@ -78,7 +72,7 @@ public class PubSubClients {
     }
     settings
         .publishSettings()
-        // It would mix ordering keys in a call, which Pub/Sub rejects.
+        // Disable batching: it would mix ordering keys in one request, which Pub/Sub rejects.
         .setBatchingSettings(BatchingSettings.newBuilder().setIsEnabled(false).build())
         .setRetrySettings(retryFor(timeout));
     settings.listTopicSubscriptionsSettings().setRetrySettings(retryFor(timeout));

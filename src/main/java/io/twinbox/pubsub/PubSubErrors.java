@@ -8,17 +8,13 @@ import java.util.regex.Pattern;
 /** Describes an error from Pub/Sub, and what to do about it, in one line. */
 public final class PubSubErrors {
 
-  /**
-   * Access is also denied for other reasons: a disabled API, missing billing, a security perimeter.
-   */
+  /** Matches a denial due to a missing IAM role, not to a disabled API, billing or a perimeter. */
   private static final Pattern LACKS_ROLE =
       Pattern.compile("PERMISSION_DENIED(: .*(?i:authorized|permission).*)?", Pattern.DOTALL);
 
   private PubSubErrors() {}
 
-  /**
-   * @param role that the call needs
-   */
+  /** Describes a failure with advice. {@code role} is the IAM role that the request requires. */
   public static String explain(Throwable failure, String role) {
     String answer = Causes.describe(failure).strip();
     return answer + (answer.matches(".*[.!?]") ? "" : ".") + advice(failure, answer, role);

@@ -9,9 +9,9 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 
 /**
- * Keeps a stream open although the server does not answer pings. Google's client closes such a
- * stream, and has no setting against that. Google's emulator answers only since version 0.8.32, and
- * older ones go on handing messages to the closed stream.
+ * Keeps a stream open when the Pub/Sub emulator ignores pings, as it does before version 0.8.32.
+ * Google's client would close the stream, which cannot be configured, and the emulator would keep
+ * delivering messages to the closed stream.
  */
 final class UnansweredPings implements ClientInterceptor {
 
@@ -23,7 +23,7 @@ final class UnansweredPings implements ClientInterceptor {
       public void sendMessage(Q request) {
         super.sendMessage(request);
         if (StreamingPullRequest.getDefaultInstance().equals(request)) {
-          // The client ignores a ping that fails, and waits for no answer to it.
+          // Make the ping appear to fail, so that the client does not wait for a response to it.
           throw new UnsupportedOperationException("An emulator may not answer this ping");
         }
       }

@@ -27,15 +27,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Says whether the project needs a person, for an uptime check. Anybody may ask, so it answers from
- * the last sample, and never queries the database for a request.
+ * A health indicator that tells an uptime check whether an operator must act. The endpoint needs no
+ * login, so it responds from a cached sample and never queries the database for a request.
  */
 final class Attention implements HealthIndicator {
 
   /**
-   * @param subject a step and its name. It stays delayed while it changes between such states as
-   *     waiting and failing
-   * @param since when the delay began, or null if the database does not know
+   * An unhealthy part of the pipeline.
+   *
+   * @param subject the part, such as "outbox orders". Its delay keeps counting if its state changes
+   * @param since when the delay began, or null if the time is unknown
    */
   record Problem(String subject, String state, boolean needsRepair, Instant since) {}
 
@@ -44,7 +45,7 @@ final class Attention implements HealthIndicator {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.attention");
   private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
-  /** A restart or a failover of the database should wake nobody. */
+  /** How long sampling may fail before health is DOWN, so that a short failover alerts nobody. */
   private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(5);
 
   private static final DateTimeFormatter POSTGRES_TIME =
@@ -63,7 +64,7 @@ final class Attention implements HealthIndicator {
     this.clock = clock;
   }
 
-  /** Returns what the folder's overview does not call ok, and what only its process knows. */
+  /** Returns the unhealthy rows of the operation `overview`, plus any Pub/Sub outage. */
   static List<Problem> problemsOf(Folder folder, ConfigurableApplicationContext context) {
     Environment settings = context.getEnvironment();
     SqlFile overview = SqlFile.named("overview", SqlFile.readAll("operation", settings));
@@ -73,10 +74,10 @@ final class Attention implements HealthIndicator {
             .run(overview, Map.of(), "twinbox", false)
             .rows()) {
       String state = String.valueOf(row.get("state"));
-      // A reconcile of an empty time range is not a fault. After two such nights, it becomes
-      // overdue.
+      // Ignore a nightly reconcile that had nothing to compare. After two nights like that, the
+      // overview reports it as overdue anyway.
       if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
-        // For a query or for totals, the column has the time of the last run instead.
+        // For produce and reconcile, the column "since" is the last run, not the start of a delay.
         boolean hasStart =
             state.equals("paused")
                 || String.valueOf(row.get("step")).matches("outbox|Pub/Sub|inbox");

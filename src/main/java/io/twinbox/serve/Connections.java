@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Divides a limit of database connections among folders. Each folder keeps its own pool, so a busy
- * or blocked consumer cannot take the connections of another.
+ * Divides the allowed database connections among topics and consumers. Each has its own pool, so a
+ * busy or blocked consumer cannot take the connections of another.
  */
 final class Connections {
 
   static final String POOL_SIZE = "spring.datasource.hikari.maximum-pool-size";
 
-  /** Only one nightly reconcile runs at a time. It opens two connections outside the pools. */
+  /** Connections reserved outside the pools for nightly reconcile jobs, which run one at a time. */
   private static final int FOR_RECONCILE = 2;
 
   private static final Set<String> WORKING = Set.of("produce", "dispatch", "consume");
@@ -25,9 +25,8 @@ final class Connections {
   private Connections() {}
 
   /**
-   * Returns the size of each pool. Consumers are the first to get more than their minimum.
-   *
-   * @param wanted the size that a folder's pool would have in a pod
+   * Returns the pool size for each folder. Every pool gets its minimum, and spare connections go to
+   * consumers first, up to the configured size that {@code wanted} returns.
    */
   static Map<Folder, Integer> divide(
       int limit, Map<Folder, List<String>> routes, ToIntFunction<Folder> wanted) {
@@ -55,7 +54,10 @@ final class Connections {
     return sizes;
   }
 
-  /** Two for each working route set, and one for heartbeats and the console. Flyway needs two. */
+  /**
+   * Returns the minimum pool size: two connections each for produce, dispatch and consume, plus one
+   * for heartbeats and the console. The result is at least two, which Flyway needs.
+   */
   private static int minimum(List<String> routes) {
     return Math.max(2, 1 + 2 * (int) routes.stream().filter(WORKING::contains).count());
   }

@@ -11,12 +11,10 @@ import java.util.Map;
 import org.springframework.core.env.Environment;
 import org.springframework.util.PlaceholderResolutionException;
 
-/** The folder of a topic or a consumer, with its names. Those that it does not set are empty. */
+/** A topic's or consumer's folder, with the names from its settings. Unset names are empty. */
 public record Folder(Path dir, String topic, String subscription, String consumer) {
 
-  /**
-   * @param arguments win over the folder's settings
-   */
+  /** Reads the names from a folder's settings, which the given arguments override. */
   public static Folder read(Path dir, Map<String, String> arguments) {
     try {
       Environment settings = TopicSettings.read(dir, new HashMap<>(arguments));
@@ -38,7 +36,7 @@ public record Folder(Path dir, String topic, String subscription, String consume
     return has("handle.camel.yaml");
   }
 
-  /** A consumer of another publisher's events need not name its topic. */
+  /** Returns the topic's name, or the subscription's if a consumer has not configured a topic. */
   public String pubSubTopic() {
     return topic.isEmpty() ? subscription : topic;
   }
@@ -48,7 +46,7 @@ public record Folder(Path dir, String topic, String subscription, String consume
     return consumer.isEmpty() ? Folders.name(dir) : consumer;
   }
 
-  /** Returns how the names of this folder's own variables begin. */
+  /** Returns the prefix of the environment variables for this folder only, such as MAIL_. */
   String prefix() {
     return SettingNames.variable(name() + ".");
   }

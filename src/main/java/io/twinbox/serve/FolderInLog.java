@@ -8,21 +8,21 @@ import java.util.regex.Pattern;
 import org.springframework.boot.json.JsonWriter;
 import org.springframework.boot.logging.structured.StructuredLoggingJsonMembersCustomizer;
 
-/** Says in the shared log which consumer or topic a line is from. */
+/** Adds the consumer's or topic's name to each log line when several run in one process. */
 public final class FolderInLog extends ClassicConverter
     implements StructuredLoggingJsonMembersCustomizer<ILoggingEvent> {
 
-  /** Each Twinbox starts its own threads, and they inherit its name. */
+  /** The consumer's or topic's name, which all threads of its Spring context inherit. */
   private static final ThreadLocal<String> NAME = new InheritableThreadLocal<>();
 
-  /** These work for all folders, whichever has started them. */
+  /** Matches threads that all consumers and topics share, whose log lines get no name. */
   private static final Pattern SHARED_THREADS = Pattern.compile("(grpc|Gax|ForkJoinPool|http-).*");
 
   static {
     PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put("folder", FolderInLog::new);
   }
 
-  /** Runs each task on a new thread that has the folder's name. */
+  /** Returns an executor whose threads log under the folder's consumer or topic name. */
   static Executor threadOf(Folder folder) {
     return task ->
         new Thread(

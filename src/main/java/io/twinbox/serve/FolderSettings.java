@@ -26,12 +26,12 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Gives each folder the settings that its pod would have. A variable with a folder's prefix, such
- * as MAIL_PROVIDER_KEY, sets PROVIDER_KEY for that folder only.
+ * Keeps the settings of topic and consumer folders separate when they run in one process. A
+ * prefixed variable, such as MAIL_PROVIDER_KEY, sets PROVIDER_KEY only for the consumer "mail".
  */
 final class FolderSettings {
 
-  /** One value for all folders would lose events, or apply them twice. */
+  /** Settings that must be set per folder. A global value would lose or duplicate events. */
   private static final List<String> NEVER_SHARED =
       List.of(
           "twinbox.routes",
@@ -44,7 +44,7 @@ final class FolderSettings {
           "twinbox.consume.key-attribute",
           "twinbox.consume.repeat-call");
 
-  /** These decide which events exist, so a command must read the same values as the service. */
+  /** Settings that decide which events exist, so CLI commands and `serve` must agree on them. */
   private static final List<String> ABOUT_EVENTS =
       List.of(
           "topic.name",
@@ -57,8 +57,8 @@ final class FolderSettings {
           "twinbox.produce.max-events");
 
   /**
-   * There is one console. Nothing would publish the events that a handler emits in a second
-   * database.
+   * Settings that must be equal in all folders. The process has only one console, and nothing would
+   * publish the events that a handler emitted in a second database.
    */
   private static final List<String> ALWAYS_SHARED =
       List.of(
@@ -72,8 +72,8 @@ final class FolderSettings {
   private final Map<String, String> options;
 
   /**
-   * @param folders include those that are left out, whose variables must not go to another folder
-   * @param options settings from the command line, for all folders
+   * Combines variables and command-line options. {@code folders} must include the folders excluded
+   * with --without, so that their variables are not assigned to another folder.
    */
   FolderSettings(List<Folder> folders, Map<String, String> variables, Map<String, String> options) {
     this.folders = folders;
@@ -81,7 +81,7 @@ final class FolderSettings {
     this.options = options;
   }
 
-  /** Returns the folders with the longest prefix that fits, so ORDERS_MAIL_ wins over ORDERS_. */
+  /** Returns the folders that a variable is for, by longest prefix: ORDERS_MAIL_ beats ORDERS_. */
   List<Folder> owners(String variable) {
     String prefix =
         folders.stream()
@@ -104,7 +104,7 @@ final class FolderSettings {
     return environment;
   }
 
-  /** Returns a folder's variables and options. Spring Boot adds the files when it starts. */
+  /** Returns a folder's variables and options. Spring Boot adds its properties files later. */
   ConfigurableEnvironment withoutFiles(Folder folder) {
     Map<String, Object> own = new HashMap<>();
     variables.forEach(
@@ -129,7 +129,7 @@ final class FolderSettings {
         TopicSettings.readAgain(variables, Map.of("twinbox.topic-dir", dir.toString()), Set.of());
   }
 
-  /** Finds variables and options that would suit a pod, but not a process with several folders. */
+  /** Reports global variables and options that are valid only if a process runs one folder. */
   List<Finding> checkShared() {
     List<Finding> findings = new ArrayList<>();
     Environment shared = withFiles(shared(), folders.get(0).dir().resolve("no folder"));
@@ -143,7 +143,7 @@ final class FolderSettings {
                     : "Unset it, and set %s in the folder's topic.properties.".formatted(name)));
       }
     }
-    // The image always sets this variable, to a folder that only a pod has.
+    // The Docker image always sets TWINBOX_TOPIC_DIR, so object only if it points to a real topic.
     String selected = shared().getProperty("twinbox.topic-dir");
     if (selected != null && Files.exists(Path.of(selected, PropertiesFileCheck.FILE))) {
       findings.add(
@@ -160,7 +160,7 @@ final class FolderSettings {
     return findings;
   }
 
-  /** Finds variables whose prefix is ambiguous or not allowed, and folders that disagree. */
+  /** Reports ambiguous or forbidden per-folder variables, and global settings that differ. */
   List<Finding> checkOwn(Collection<Folder> running) {
     List<Finding> findings = new ArrayList<>();
     for (String variable : variables.keySet()) {

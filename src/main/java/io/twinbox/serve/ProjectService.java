@@ -22,7 +22,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
-/** Runs a project in production, and does the jobs that Kubernetes and Prometheus do for pods. */
+/** Runs a whole project in one process (`serve`), including scheduled jobs and monitoring. */
 public final class ProjectService implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.serve");
@@ -38,11 +38,7 @@ public final class ProjectService implements AutoCloseable {
   private final ScheduledExecutorService jobs =
       Executors.newScheduledThreadPool(2, new CustomizableThreadFactory("serve-"));
 
-  /**
-   * Checks the settings that concern more than one folder, and starts nothing.
-   *
-   * @param options settings for all folders
-   */
+  /** Validates the settings that concern more than one folder, without starting anything. */
   public ProjectService(
       Path project,
       List<String> without,
@@ -60,12 +56,12 @@ public final class ProjectService implements AutoCloseable {
         new Twinboxes(routes.values().stream().filter(sets -> sets.contains("consume")).count());
   }
 
-  /** Returns the settings of each folder that is not left out. */
+  /** Returns the settings of each folder that is not excluded with --without. */
   public List<ConfigurableEnvironment> settings() {
     return routes.keySet().stream().map(settings::of).toList();
   }
 
-  /** Migrates the database and loads every folder. No work begins yet. */
+  /** Migrates the database and builds the routes of every folder, without starting them. */
   public void load(int connections) {
     Map<Folder, Integer> pools =
         Connections.divide(
@@ -106,11 +102,7 @@ public final class ProjectService implements AutoCloseable {
     return overrides;
   }
 
-  /**
-   * Lets the folders work.
-   *
-   * @param reconcileIfDue gets a folder's settings and its pool
-   */
+  /** Starts the routes of all folders, the health sampling and the nightly reconcile jobs. */
   public void start(BiConsumer<Environment, DataSource> reconcileIfDue) {
     twinboxes.start();
     repeat("Reading the overview", this::sample);
@@ -133,7 +125,7 @@ public final class ProjectService implements AutoCloseable {
         twinboxes.port());
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // Closing the executor ends it.
+  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   private void repeat(String name, Runnable job) {
     jobs.scheduleWithFixedDelay(
         () -> {

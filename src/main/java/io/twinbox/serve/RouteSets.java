@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decides what each folder of a project runs. */
+/** Decides which route sets (produce, dispatch, consume, maintain) each project folder runs. */
 public final class RouteSets {
 
-  /** The nightly reconcile is not a route set, but --without treats it as one. */
+  /** The name of the nightly reconcile job, which --without can exclude like a route set. */
   public static final String RECONCILE = "reconcile";
 
   private static final Pattern LEFT_OUT =
@@ -42,7 +42,10 @@ public final class RouteSets {
     return routes;
   }
 
-  /** Returns the folder with the settings of this folder's topic, which its consumers may lack. */
+  /**
+   * Returns the folder that runs the dispatcher for the given folder's topic. The topic's own
+   * folder is preferred, because the folders of its consumers may lack the topic's settings.
+   */
   private static Folder publisher(Folder folder, List<Folder> project) {
     return project.stream()
         .filter(other -> !other.topic().isEmpty() && other.topic().equals(folder.topic()))
@@ -51,9 +54,9 @@ public final class RouteSets {
   }
 
   /**
-   * Returns the folders that still have a route set. No folder takes over what is left out.
+   * Returns each folder's route sets after applying --without. Excluded work is not reassigned.
    *
-   * @param leftOut each is a route set, a folder with those below it, or FOLDER:ROUTE_SET
+   * @param leftOut the exclusions: a route set, a folder with its subfolders, or FOLDER:ROUTE_SET
    */
   static Map<Folder, List<String>> without(List<String> leftOut, Path root, List<Folder> project) {
     Map<Folder, List<String>> routes = new LinkedHashMap<>();

@@ -20,8 +20,8 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Finds settings that the calls of two consumers would read from the same place. One consumer's API
- * key would then be sent to the other's service.
+ * Finds settings that two consumers would read from the same variable or file when they call
+ * external services. One consumer's API key would then be sent to the other's service.
  */
 final class SharedSecrets {
 
@@ -37,7 +37,8 @@ final class SharedSecrets {
   }
 
   /**
-   * @param folders include those that are left out, because a shared key may have been theirs
+   * Reports secrets that consumers would share. {@code folders} must include the consumers excluded
+   * with --without, because a global API key may have been meant for one of them.
    */
   static Set<Finding> find(List<Folder> folders, FolderSettings settings) {
     SharedSecrets secrets = new SharedSecrets(settings);
@@ -49,7 +50,7 @@ final class SharedSecrets {
         while (!uses.isEmpty()) {
           CallSettings.Use use = uses.remove();
           if (seen.add(use) && !isSame(use.name(), "google.cloud.project")) {
-            // A value may refer to further settings, in Spring's notation or in Camel's.
+            // Also check the settings that the value refers to, as ${name} or as {{name}}.
             uses.addAll(
                 CallSettings.usesIn(
                     secrets.read(folder, use, environment).replace("${", "{{"), environment));
@@ -61,8 +62,8 @@ final class SharedSecrets {
   }
 
   /**
-   * Records where the folder gets a setting from, and returns the value as it is written there. It
-   * returns an empty string for the folder's own variable, which may share a secret on purpose.
+   * Returns a setting's raw value, and reports if another consumer reads it from the same source.
+   * Returns an empty string for a variable with the folder's prefix, which may share on purpose.
    */
   private String read(Folder folder, CallSettings.Use use, ConfigurableEnvironment environment) {
     boolean skipsOwn = use.isOfProcess() || !environment.containsProperty(use.name());
@@ -114,7 +115,7 @@ final class SharedSecrets {
     return "";
   }
 
-  /** Spring and Camel accept several spellings of a name. */
+  /** Compares names of settings ignoring case and separators, as Spring and Camel do. */
   private static boolean isSame(String one, String other) {
     return one.replaceAll("[._-]", "").equalsIgnoreCase(other.replaceAll("[._-]", ""));
   }

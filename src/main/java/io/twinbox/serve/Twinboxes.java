@@ -25,15 +25,15 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Runs a Spring context for each folder, all in this process. To the database, each of them is a
- * pod. The first one serves the console, the probes and the metrics for all.
+ * Runs a Spring context for each topic and consumer folder in one JVM. Each registers in the
+ * database as a separate process. The first serves the console, probes and metrics for all.
  *
- * <p>A folder is loaded on its own thread, which waits just before its routes would take work. So a
- * mistake in the last folder is found before the first folder has received a message.
+ * <p>Each context loads on its own thread, which blocks just before the routes start. So a mistake
+ * in the last folder is found before the first folder has received a message.
  */
 public final class Twinboxes implements AutoCloseable {
 
-  /** Completes with true when the folders may work, or with false if they never will. */
+  /** Completes with true when the routes may start, or with false if startup is aborted. */
   private final CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
 
   private final Map<Folder, CompletableFuture<ConfigurableApplicationContext>> loaded =
@@ -41,28 +41,19 @@ public final class Twinboxes implements AutoCloseable {
   private final HeapShare heap;
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
-  /**
-   * @param consumers how many of the folders will run consume
-   */
   public Twinboxes(long consumers) {
     heap = new HeapShare(Math.max(1, consumers));
-    // The command has turned the log off. This lets the first folder set it up again.
+    // The CLI has turned logging off. Reset it, so that the first Spring context sets it up again.
     LoggingSystem.get(getClass().getClassLoader()).cleanUp();
   }
 
-  /**
-   * Builds the folder's routes, which wait for {@link #start}.
-   *
-   * @param overrides win over all other settings
-   */
+  /** Builds the folder's routes, which do not run until {@link #start} is called. */
   public void load(
       Folder folder, ConfigurableEnvironment environment, Map<String, String> overrides) {
     load(folder, environment, overrides, Map.of());
   }
 
-  /**
-   * @param health is added to the health of the folder that has the web server
-   */
+  /** Loads a folder. Only the first folder, which has the web server, registers {@code health}. */
   void load(
       Folder folder,
       ConfigurableEnvironment environment,
@@ -104,7 +95,7 @@ public final class Twinboxes implements AutoCloseable {
     @Override
     public void beforeApplicationStart(CamelContext camel) {
       try {
-        // Camel calls this when it has built the routes, and before it starts their consumers.
+        // Block in a startup listener, which Camel calls after building routes, before they run.
         camel.addStartupListener(
             (context, isStarted) -> {
               built.complete(null);
@@ -119,11 +110,11 @@ public final class Twinboxes implements AutoCloseable {
 
     @Override
     public void afterApplicationStart(CamelContext camel) {
-      // The gate is open.
+      // Nothing needs to be done after Camel has started.
     }
   }
 
-  /** Lets all loaded folders work. */
+  /** Starts the routes of all loaded folders, and merges their metrics into one registry. */
   public void start() {
     mayWork.complete(true);
     Map<Folder, ConfigurableApplicationContext> started = new LinkedHashMap<>();
@@ -142,17 +133,17 @@ public final class Twinboxes implements AutoCloseable {
     try {
       return step.join();
     } catch (CompletionException e) {
-      // Spring Boot has logged the reason.
+      // Name only the folder, because Spring Boot has already logged why the startup failed.
       throw new IllegalArgumentException(folder.dir() + " did not start.", e.getCause());
     }
   }
 
-  /** Returns nothing until all folders have started. */
+  /** Returns the Spring context of each folder, or an empty map until all have started. */
   Map<Folder, ConfigurableApplicationContext> running() {
     return running;
   }
 
-  /** The process is ready when the pod of every folder would be. */
+  /** Reports the process as ready only if the Spring context of every folder is ready. */
   Health readiness() {
     Map<Folder, ConfigurableApplicationContext> folders = running;
     Health.Builder readiness = folders.isEmpty() ? Health.outOfService() : Health.up();
@@ -166,7 +157,7 @@ public final class Twinboxes implements AutoCloseable {
     return readiness.build();
   }
 
-  /** Returns the console's port, or null if nothing runs. */
+  /** Returns the web console's port, or null before startup and after shutdown. */
   public String port() {
     return running.values().stream()
         .findFirst()
@@ -174,10 +165,10 @@ public final class Twinboxes implements AutoCloseable {
         .orElse(null);
   }
 
-  /** Stops all folders at the same time, because a platform may allow only a few seconds. */
+  /** Closes all Spring contexts in parallel, as a platform may allow only seconds to shut down. */
   @Override
   public void close() {
-    // Camel stops one route after the other. Until its turn, a route would begin further calls.
+    // Refuse new work first: Camel stops routes one by one, and the rest would keep making calls.
     running
         .values()
         .forEach(context -> context.getBeanProvider(Pause.class).forEach(Pause::refuseFurtherWork));

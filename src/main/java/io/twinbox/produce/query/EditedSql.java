@@ -17,12 +17,10 @@ public final class EditedSql {
 
   private final StringBuilder sql = new StringBuilder();
 
-  /** The origin of each line: a line of the file, and for a replacement also its column. */
+  /** For each edited line, its position in the original: "line", or "line:column" if replaced. */
   private final List<String> origins = new ArrayList<>();
 
-  /**
-   * @param edits by where they start
-   */
+  /** Applies the edits, which are keyed by their start offset in the original SQL. */
   EditedSql(String original, SortedMap<Integer, Edit> edits) {
     int copied = 0;
     for (int start : edits.keySet()) {
@@ -56,7 +54,7 @@ public final class EditedSql {
     return lines.get(lines.size() - 1);
   }
 
-  /** Returns an error of this query with the positions that it has in the original. */
+  /** Maps the line and column numbers in an error message back to the original SQL. */
   public String relocate(String error) {
     return POSITION
         .matcher(error)

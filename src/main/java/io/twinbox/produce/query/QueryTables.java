@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds where a query reads tables, and puts other rows in their place. A CTE, an alias or a column
- * with a table's name is left alone.
+ * Finds the table references in a BigQuery query, and can replace them with test data. A CTE, an
+ * alias or a column that has a table's name is left unchanged.
  */
 public final class QueryTables {
 
-  /** The types of the columns that {@code SELECT *} leaves out. */
+  /** BigQuery's pseudo-columns, which {@code SELECT *} leaves out, with their types. */
   public static final Map<String, String> PSEUDO_COLUMNS =
       Map.of(
           "_PARTITIONTIME", "TIMESTAMP",
@@ -32,12 +32,12 @@ public final class QueryTables {
           "_TABLE_SUFFIX", "STRING",
           "_FILE_NAME", "STRING");
 
-  /** Comes before their names in a replacement, because BigQuery reserves those. */
+  /** The prefix for simulated pseudo-columns, whose real names are reserved by BigQuery. */
   public static final String PREFIX = "twinbox";
 
   /**
-   * Only a table can have pseudo-columns. So a join provides them in one extra column, which each
-   * bare * then excludes, while the alias still stands for exactly the table's own columns.
+   * The SQL template that simulates pseudo-columns, which only real tables have. A join adds them
+   * as one extra STRUCT column, so that the table's alias still covers only its regular columns.
    */
   private static final String WITH_PSEUDO_COLUMNS =
       """
@@ -63,9 +63,7 @@ public final class QueryTables {
   private static final String AFTER_TABLE =
       AFTER_FROM + "|,|JOIN|INNER|LEFT|RIGHT|FULL|OUTER|CROSS|ON|USING|TABLESAMPLE|(UN)?PIVOT|WITH";
 
-  /**
-   * @param alias as the query would write it; null for the argument of a table function
-   */
+  /** A table's occurrence in the query. The alias is null in a table function's argument. */
   private record Reference(TableName name, int start, int end, String alias) {
 
     String pseudoColumns() {
@@ -73,7 +71,7 @@ public final class QueryTables {
     }
   }
 
-  /** One SELECT, with the names that its FROM introduces. */
+  /** The scope of one SELECT: the tables and aliases that its FROM clause introduces. */
   private record Scope(Scope outer, Set<String> aliases, List<Reference> tables) {
 
     Scope(Scope outer) {
@@ -93,7 +91,7 @@ public final class QueryTables {
   private final List<Use> names = new ArrayList<>();
   private final List<Use> stars = new ArrayList<>();
 
-  /** The last tokens of queries in pipe syntax that return all columns without a *. */
+  /** The last token of each pipe-syntax query that has no SELECT, and so returns all columns. */
   private final List<Use> pipeEnds = new ArrayList<>();
 
   public QueryTables(String sql) {
@@ -103,17 +101,14 @@ public final class QueryTables {
     read(new Token("", 0, 0, Token.read(text)), new Scope(null), false);
   }
 
-  /** Returns the tables that the query reads. */
   public List<TableName> all() {
     return references.stream().map(Reference::name).distinct().toList();
   }
 
-  /**
-   * @param isJoin whether the parentheses contain a part of FROM
-   */
+  /** Collects the tables used in parentheses. {@code isJoin} means that they enclose a join. */
   private void read(Token parentheses, Scope first, boolean isJoin) {
     List<Token> tokens = parentheses.inside();
-    // An expression can use aliases that come later in the text.
+    // Read nested expressions last, because they can use aliases that are defined later.
     List<Use> nested = new ArrayList<>();
     Scope scope = first;
     boolean inFrom = isJoin;
@@ -154,12 +149,12 @@ public final class QueryTables {
     nested.forEach(use -> read(use.token, new Scope(use.scope), false));
   }
 
-  /** IS DISTINCT FROM may be in the condition of a join. */
+  /** Returns whether a token follows IS DISTINCT FROM, and so is a value rather than a table. */
   private static boolean isOperand(List<Token> tokens, int i) {
     return at(tokens, i - 1).is("FROM") && at(tokens, i - 2).is("DISTINCT");
   }
 
-  /** Reads a table, an array, a subquery or a function with its alias. Returns its last token. */
+  /** Parses one item of a FROM clause with its alias, and returns the index of its last token. */
   private int readSource(List<Token> tokens, int start, Scope scope, List<Use> nested) {
     Token first = tokens.get(start);
     Matcher path = path(first);
@@ -181,7 +176,7 @@ public final class QueryTables {
       i = Math.min(i + (next.is("AS") ? 2 : 1), tokens.size() - 1);
       alias = text(tokens.get(i));
     }
-    // Given rows have no history, so they stand for the table at any time.
+    // Drop FOR SYSTEM_TIME AS OF, because the test data that replaces a table has no history.
     if (at(tokens, i + 1).is("FOR")) {
       while (i + 1 < tokens.size() && !tokens.get(i + 1).is(AFTER_TABLE + "|\\|")) {
         i++;
@@ -194,7 +189,7 @@ public final class QueryTables {
         boolean isTaken = isOneWord && scope.aliases.contains(key(name.table()));
         alias = isTaken ? PREFIX + first.position() : "`" + name.table() + "`";
       }
-      // After an alias, a path is that of an array.
+      // Skip a dotted name that starts with an alias: it refers to an array column, not a table.
       if (!name.dataset().isEmpty() && (isOneWord || !scope.hasAlias(root(path.group())))) {
         Reference table = new Reference(name, first.position(), tokens.get(i).end(), alias);
         references.add(table);
@@ -205,7 +200,7 @@ public final class QueryTables {
     return i;
   }
 
-  /** Returns null if no name starts there. */
+  /** Matches the dotted name that starts at a token, or returns null if there is none. */
   private Matcher path(Token token) {
     Matcher path = PATH.matcher(uncommented).region(token.position(), sql.length());
     return path.lookingAt() ? path : null;
@@ -228,9 +223,11 @@ public final class QueryTables {
   }
 
   /**
-   * @param isPartitioned tells whose _PARTITIONTIME is meant in a join, which no schema file says
-   * @param rows returns a name or a subquery for a table, or null to leave it. If its second
-   *     argument is true, that must also have the pseudo-columns, each after {@link #PREFIX}
+   * Returns the query with its tables replaced.
+   *
+   * @param isPartitioned decides which table of a join an unqualified _PARTITIONTIME belongs to
+   * @param rows returns the SQL that replaces a table, or null to keep the table. If its second
+   *     argument is true, the SQL must include the pseudo-columns, prefixed with {@link #PREFIX}
    */
   public EditedSql replace(
       Predicate<TableName> isPartitioned, BiFunction<TableName, Boolean, String> rows) {
@@ -264,7 +261,7 @@ public final class QueryTables {
     return new EditedSql(sql, edits);
   }
 
-  /** Returns the table of a pseudo-column, or of a column after `dataset.table`. May be null. */
+  /** Returns the table that a pseudo-column or a `dataset.table`.column belongs to, or null. */
   private Reference owner(Use use, Predicate<TableName> isPartitioned) {
     String qualifier = use.token.qualifier().isEmpty() ? null : key(root(text(use.token)));
     for (Scope scope = use.scope; scope != null; scope = scope.outer) {
@@ -285,7 +282,7 @@ public final class QueryTables {
     return null;
   }
 
-  /** Keeps the extra columns out of results. */
+  /** Adds EXCEPT to each {@code SELECT *}, to keep simulated pseudo-columns out of the result. */
   private void exclude(Set<Reference> withPseudoColumns, Map<Integer, Edit> edits) {
     for (Use use : Iterables.concat(stars, pipeEnds)) {
       String columns =

@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps a query's LIMIT from losing rows in one run of produce. The rows within it are queued. If
- * there are more, the run fails, so that the watermark stays before them. The exception is a query
- * that is ordered by its watermark, because the next run continues where it ends.
+ * Prevents a LIMIT in a topic's query from silently losing events. One extra row is requested. If
+ * it arrives, the run fails, so that the watermark does not pass unread rows. A query ordered by
+ * its watermark may reach its LIMIT, because the next run continues where it stopped.
  *
- * <p>A subquery cannot be asked for one more row. If its rows become the events, a result of
- * exactly its size counts as cut off. If it only chooses among them, that size is a coincidence.
+ * <p>A subquery's LIMIT cannot be raised in this way. If the subquery supplies the events, rather
+ * than only filtering them, a result with exactly LIMIT rows is treated as truncated.
  */
 public final class RowLimit {
 
   /**
-   * @param isOnResult whether one more row can tell that rows were cut off, and then be dropped
-   * @param countsEvents whether the rows that it counts become events
+   * A LIMIT clause. {@code isOnResult} means that it limits the final result, not a subquery.
+   * {@code countsEvents} means that the rows that it limits become events.
    */
   private record Limit(Token number, boolean isOnResult, boolean countsEvents, boolean isOrdered) {
 
@@ -32,10 +32,10 @@ public final class RowLimit {
 
   private final SqlText sql;
 
-  /** Outermost first. */
+  /** The query's LIMIT clauses, from the outermost to the innermost. */
   private final List<Limit> limits = new ArrayList<>();
 
-  /** Null if the result itself has no LIMIT. */
+  /** The LIMIT on the query's final result, or null if there is none. */
   private final Limit resultLimit;
 
   private final Instant start = Instant.now();
@@ -66,7 +66,7 @@ public final class RowLimit {
     resultLimit = limits.stream().filter(Limit::isOnResult).findFirst().orElse(null);
   }
 
-  /** Collects the parts of a query whose rows become its events. */
+  /** Collects the subqueries that supply the result's rows, as opposed to only filtering them. */
   private static void addSuppliers(Select select, Select query, Set<Select> suppliers) {
     if (select == null || !suppliers.add(select)) {
       return;
@@ -83,7 +83,7 @@ public final class RowLimit {
                 addSuppliers(source, query, suppliers);
               }
             });
-    // Such as id IN (the ids of the new rows).
+    // A subquery also supplies events if it selects their keys: WHERE id IN (SELECT new ids).
     select
         .filters()
         .forEach(
@@ -101,7 +101,7 @@ public final class RowLimit {
         .anyMatch(use -> use.token().is(Token.SINCE));
   }
 
-  /** Whether the query's watermark may come from a subquery in a join. */
+  /** Returns whether the result column `watermark` may come from the given joined subquery. */
   private static boolean mayHaveWatermark(Select join, String alias, Select query) {
     List<Select> parts = join.sources().get(alias).all();
     boolean hasAnyColumn =
@@ -138,16 +138,14 @@ public final class RowLimit {
         && Use.columns(query.trace("WATERMARK")).containsAll(columns);
   }
 
-  /** Returns the parts of a query whose LIMIT can hide events, outermost first. */
+  /** Returns the SELECTs whose LIMIT can drop rows that should become events, outermost first. */
   public static List<Select> limited(Select query) {
     List<Select> limited = new ArrayList<>();
     addLimited(query, false, new HashSet<>(), limited);
     return limited;
   }
 
-  /**
-   * @param isJoined whether other rows are joined with it, so that LIMIT 1 looks up a value
-   */
+  /** Collects the SELECTs that have a LIMIT, except joined lookups of one value with LIMIT 1. */
   private static void addLimited(
       Select select, boolean isJoined, Set<Select> seen, List<Select> limited) {
     boolean isResult = seen.isEmpty();
@@ -171,7 +169,7 @@ public final class RowLimit {
     }
   }
 
-  /** Returns the query to run. It asks for one more row than the LIMIT allows. */
+  /** Returns the query with its LIMIT raised by one, so that a truncated result is detectable. */
   public String query() {
     StringBuilder text = new StringBuilder(sql.toString());
     if (resultLimit != null) {
@@ -183,11 +181,7 @@ public final class RowLimit {
     return text.toString();
   }
 
-  /**
-   * Returns the rows of the next page that are within the LIMIT.
-   *
-   * @param column the index of the watermark
-   */
+  /** Returns a page's rows that are within the LIMIT. {@code column} is the watermark's index. */
   public List<Object[]> keep(List<Object[]> page, int column) {
     if (limits.isEmpty()) {
       return page;
@@ -207,9 +201,9 @@ public final class RowLimit {
   }
 
   /**
-   * Fails the run after its last page, if rows would be lost.
-   *
-   * @param watermark where the run has started; null for a backfill, whose steps are read once
+   * Throws if a LIMIT has cut off rows that the next run would not read. Call this after the last
+   * page, with the run's initial watermark, or with null for a backfill, which reads each range
+   * once.
    */
   public void finish(Instant watermark, Consumer<String> warning) {
     limits.forEach(limit -> finish(limit, watermark, warning));

@@ -20,10 +20,10 @@ public final class Select {
 
   private static final String CLAUSE = "SELECT|FROM|WHERE|GROUP|HAVING|QUALIFY|WINDOW|ORDER|LIMIT";
 
-  /** A token, with the query that has it, and the token after it, if there is one. */
+  /** A token, together with the SELECT that contains it and the following token, if any. */
   public record Use(Select select, Token token, Token next) {
 
-    /** Returns the names of the tables' columns. */
+    /** Returns the column names that occur among the tokens. */
     public static Set<String> columns(List<Use> uses) {
       return uses.stream()
           .map(Use::token)
@@ -37,9 +37,7 @@ public final class Select {
     }
   }
 
-  /**
-   * @param name empty if it has none
-   */
+  /** An item of the SELECT list. The name is empty for an expression without an alias. */
   public record Column(String name, List<Token> value) {}
 
   private final Map<String, List<Token>> clauses = new HashMap<>();
@@ -47,13 +45,13 @@ public final class Select {
   private final List<Select> branches = new ArrayList<>();
   private final List<Column> columns = new ArrayList<>();
 
-  /** What FROM reads, by alias. The value is null for a table or an array. */
+  /** The subqueries and CTEs in the FROM clause, by alias. A table or an array maps to null. */
   private final Map<String, Select> sources = new LinkedHashMap<>();
 
-  /** The subqueries in its expressions, by their position. */
+  /** The subqueries of this SELECT, keyed by their offset in the SQL. */
   private final Map<Integer, Select> subqueries = new HashMap<>();
 
-  /** The subqueries after IN, each with the token before it. */
+  /** Maps the subquery of each {@code x IN (SELECT ...)} to the token x. */
   private final Map<Select, Token> filters = new LinkedHashMap<>();
 
   public static Select read(SqlText sql) {
@@ -78,7 +76,7 @@ public final class Select {
     clauses.values().forEach(this::readSubqueries);
   }
 
-  /** Returns what follows the common table expressions. */
+  /** Parses the WITH clause, and returns the tokens that follow it. */
   private List<Token> readWith(List<Token> tokens) {
     int i = tokens.size() > 1 && tokens.get(1).is("RECURSIVE") ? 1 : 0;
     for (;
@@ -111,7 +109,7 @@ public final class Select {
     List<Token> clause = new ArrayList<>();
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
-      // IS DISTINCT FROM is an operator.
+      // The FROM in the operator IS DISTINCT FROM does not start a clause.
       if (token.is(CLAUSE) && !(token.is("FROM") && i > 0 && tokens.get(i - 1).is("DISTINCT"))) {
         clause = clauses.computeIfAbsent(token.text(), name -> new ArrayList<>());
       } else if (!token.is("BY")) {
@@ -188,7 +186,7 @@ public final class Select {
     return branches;
   }
 
-  /** Returns the queries that provide or choose its rows: those in FROM, in UNION, and after IN. */
+  /** Returns the subqueries that supply or filter this SELECT's rows: in FROM, UNION and IN. */
   List<Select> inputs() {
     List<Select> inputs = new ArrayList<>(branches);
     sources.values().stream().filter(source -> source != null).forEach(inputs::add);
@@ -196,7 +194,7 @@ public final class Select {
     return inputs;
   }
 
-  /** Returns this query and all that it uses. */
+  /** Returns this query and, recursively, all subqueries and CTEs that it uses. */
   public List<Select> all() {
     List<Select> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < all.size(); i++) {
@@ -214,14 +212,14 @@ public final class Select {
     return trace.uses;
   }
 
-  /** Returns the tokens of an expression, with each column of a subquery replaced by its value. */
+  /** Returns an expression's tokens, with each subquery column expanded to its definition. */
   public List<Use> trace(List<Token> expression) {
     Trace trace = new Trace();
     trace.expression(this, expression);
     return trace.uses;
   }
 
-  /** Returns the value of an item of GROUP BY or ORDER BY, which may be an alias or a number. */
+  /** Resolves a GROUP BY or ORDER BY item, even an alias or ordinal, to its defining tokens. */
   public List<Use> traceKey(List<Token> key) {
     for (int i = 0; i < columns.size(); i++) {
       if (key.size() == 1
@@ -237,12 +235,12 @@ public final class Select {
     private final List<Use> uses = new ArrayList<>();
     private final Set<Column> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** Each query is asked for a name once: a chain of self-joins would take exponential time. */
+    /** Caches lookups of columns, because a chain of self-joins would take exponential time. */
     private final Map<Map.Entry<Select, String>, Boolean> visited = new HashMap<>();
 
     /**
-     * @param name * for all columns
-     * @return whether the query computes it, rather than passing on a table's column
+     * Collects the tokens that define the named column, or all columns if the name is "*". Returns
+     * false if the query does not define the column, but at most passes it through from a table.
      */
     boolean column(Select select, String name) {
       Boolean known = visited.get(Map.entry(select, name));
@@ -251,7 +249,7 @@ public final class Select {
       }
       boolean found = false;
       for (Select branch : select.branches) {
-        // The first branch of a UNION names the columns.
+        // Match the column by position, because only the first branch of a UNION names the columns.
         int index =
             select.branches.get(0).columns.stream().map(Column::name).toList().indexOf(name);
         found |=
@@ -273,7 +271,10 @@ public final class Select {
       return found;
     }
 
-    /** What {@code * EXCEPT (a)} leaves in the whole row is not followed. */
+    /**
+     * Returns whether {@code * EXCEPT (...)} or {@code * REPLACE (...)} mentions the column. When
+     * all columns are traced (the name "*"), a star with either modifier is skipped entirely.
+     */
     private static boolean excludes(Column star, String name) {
       return star.value.stream()
           .filter(token -> token.is("EXCEPT|REPLACE") && token.inside() != null)
@@ -312,7 +313,7 @@ public final class Select {
       }
     }
 
-    /** A source's alias alone stands for its whole row. */
+    /** Traces a name into the FROM subqueries. A subquery's bare alias means all its columns. */
     private boolean isComputed(Select select, Token name) {
       return inSources(select, name.qualifier(), name.name())
           || inSources(select, name.text(), "*");

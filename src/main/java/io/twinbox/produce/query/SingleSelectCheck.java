@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognises a file that has other statements than one SELECT. */
+/** Reports a query file that contains anything other than a single SELECT statement. */
 public final class SingleSelectCheck {
 
   public static final String REASON =
@@ -40,7 +40,8 @@ public final class SingleSelectCheck {
   }
 
   /**
-   * BigQuery may report a SELECT after temporary functions as a SELECT, and produce then runs it.
+   * Returns whether the SQL is one SELECT preceded by temporary functions. BigQuery may classify
+   * this as a plain SELECT, in which case Twinbox can run it.
    */
   public static boolean onlyAddsFunctions(String text) {
     Matcher functions =

@@ -5,12 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/**
- * The name of a BigQuery table in a query, a test or a file name.
- *
- * @param project empty if it is left out
- * @param table ends with * for a wildcard table
- */
+/** A BigQuery table's name. The project may be empty, and a wildcard table ends with *. */
 public record TableName(String project, String dataset, String table) {
 
   public static TableName of(String name) {
@@ -26,7 +21,10 @@ public record TableName(String project, String dataset, String table) {
     return table.endsWith("*");
   }
 
-  /** Returns the _TABLE_SUFFIX of a table that this name reads, or null if its rows have it. */
+  /**
+   * Returns the _TABLE_SUFFIX of a shard, such as 2026 for orders_2026 under orders_*. Returns null
+   * if this name is not a wildcard, or if the shard's name is a wildcard too.
+   */
   public String suffixOf(TableName shard) {
     return isWildcard() && !shard.isWildcard() ? shard.table.substring(table.length() - 1) : null;
   }
@@ -39,8 +37,8 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the tables that this name reads, sorted: those of its project, or else those without a
-   * project, or else those of the only project that has any.
+   * Returns the tables that match this name, sorted. If matches exist in several Google Cloud
+   * projects, returns only those in this name's project, or else those without a project.
    */
   public List<String> in(Collection<String> tables) {
     List<String> found = tables.stream().filter(name -> reads(of(name))).sorted().toList();
@@ -52,8 +50,8 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the schema that has this table's columns, or null. One is enough for all the tables of
-   * a wildcard, such as orders_20260101 and orders_20260102.
+   * Returns the name of the schema that describes this table, or null. Shards such as
+   * orders_20260101 and orders_20260102 can share one schema.
    */
   public String schemaIn(Collection<String> schemas) {
     List<String> own = in(schemas);
@@ -63,13 +61,13 @@ public record TableName(String project, String dataset, String table) {
             schemas.stream().filter(name -> of(name).isWildcard() && of(name).reads(this)).toList(),
             siblings.in(schemas).stream().filter(name -> name.matches(".*\\d{4}")).toList())
         .filter(found -> !found.isEmpty())
-        // As in BigQuery, the newest table of a wildcard decides.
+        // If several shards have a schema, use the newest shard's, as BigQuery does.
         .map(found -> found.get(found.size() - 1))
         .findFirst()
         .orElse(null);
   }
 
-  /** A table without a schema has the columns of a wildcard with which the query reads it. */
+  /** Finds this table's schema, or else the schema of a matching wildcard table in the query. */
   public String schemaIn(Collection<String> schemas, List<TableName> readByQuery) {
     return Stream.concat(
             Stream.of(this),

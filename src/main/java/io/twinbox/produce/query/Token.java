@@ -11,17 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A word, an operator, a call or a pair of parentheses in a BigQuery query. Comments and the
- * content of strings are left out.
+ * A word, an operator, a function call or a pair of parentheses in a BigQuery query. Comments and
+ * the content of strings are left out.
  *
- * @param text in upper case, without backticks. Empty for parentheses without a function's name.
- *     Units of time begin with #, because columns have such names too, and quoted keywords with _
- * @param end where it ends; for a call, after its closing parenthesis
- * @param inside what is in the parentheses; null if it has none
+ * @param text the upper-case text without backticks, or empty for plain parentheses. Time units get
+ *     the prefix #, to tell them from columns, and quoted keywords get the prefix _
+ * @param end the end offset, which for a function call is after the closing parenthesis
+ * @param inside the tokens between the parentheses, or null if there are no parentheses
  */
 public record Token(String text, int position, int end, List<Token> inside) {
 
-  /** The parameter from which a run reads, and its name in 0.1.0. */
+  /** Matches the query parameter for the start of the time range, also by its name in 0.1.0. */
   public static final String SINCE = "@SINCE|@WATERMARK";
 
   private static final String NAME = "(?:`[^`]*+`|\\w++)";
@@ -36,7 +36,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
   private static final String UNIT =
       "(MICRO|MILLI)?SECOND|MINUTE|HOUR|DAY|(ISO)?WEEK|MONTH|QUARTER|(ISO)?YEAR";
 
-  /** Deeper queries are not read, so that no recursion overflows the stack. */
+  /** The deepest nesting of parentheses that is parsed, to prevent a stack overflow. */
   private static final int MAX_DEPTH = 100;
 
   /** Returns the outermost tokens. There are none if the parentheses do not match. */
@@ -77,7 +77,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
     return outer.isEmpty() ? tokens : List.of();
   }
 
-  /** Returns the code with the quotes of its strings, so that a string is still a column. */
+  /** Blanks comments and strings, but keeps the quotes, so that a string still yields tokens. */
   private static CharSequence withQuotes(SqlText sql) {
     StringBuilder code = new StringBuilder(sql.code());
     Pattern.compile("['\"]")
@@ -97,27 +97,26 @@ public record Token(String text, int position, int end, List<Token> inside) {
     return last.stream().anyMatch(token -> token.is("INTERVAL"));
   }
 
-  /** Whether the text matches a regular expression. */
   public boolean is(String pattern) {
     return text.matches(pattern);
   }
 
-  /** Whether it can name a column or a table. */
+  /** Returns whether this token is an identifier, such as the name of a column or a table. */
   public boolean isName() {
     return inside == null && is("[A-Z_].*") && !KEYWORD.matcher(text).matches();
   }
 
-  /** The last part of a path. */
+  /** Returns the last part of a dotted name, such as C for A.B.C. */
   public String name() {
     return text.substring(text.lastIndexOf('.') + 1);
   }
 
-  /** The first part of a path, or nothing for a single name. */
+  /** Returns the first part of a dotted name, or an empty string if the name has no dot. */
   public String qualifier() {
     return text.substring(0, Math.max(0, text.indexOf('.')));
   }
 
-  /** Whether the parentheses contain a query. */
+  /** Returns whether this token is a subquery in parentheses. */
   public boolean isQuery() {
     return inside != null
         && !inside.isEmpty()
@@ -127,7 +126,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
                 && (inside.size() == 1 || inside.get(1).is("UNION|INTERSECT|EXCEPT|ORDER|LIMIT"))));
   }
 
-  /** Splits at the tokens that match, and leaves out empty parts. */
+  /** Splits a list at the tokens that match the separator pattern, and omits empty parts. */
   public static List<List<Token>> split(List<Token> tokens, String separator) {
     List<List<Token>> parts = new ArrayList<>();
     int start = 0;
@@ -141,7 +140,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
     return parts;
   }
 
-  /** Returns the size of the list if no token matches. */
+  /** Returns the index of the first matching token, or the size of the list if none matches. */
   public static int indexOf(List<Token> tokens, Predicate<Token> wanted) {
     return (int) tokens.stream().takeWhile(wanted.negate()).count();
   }
