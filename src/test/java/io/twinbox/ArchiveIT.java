@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the archive in a shell, outside the checkout, through a link and a path with spaces. */
+/** Runs the release archive outside the checkout, through a symlink and a path with spaces. */
 @Tag("slow")
 class ArchiveIT {
   @TempDir private static Path home;
@@ -77,17 +77,18 @@ class ArchiveIT {
       running.destroy();
     }
     assertThat(exitCode(running)).isEqualTo(143);
-    // The signal has reached Java, so the database is gone.
+    // The launcher passed SIGTERM on to Java, which stopped PostgreSQL, so `status` must fail.
     run(3, inProject + "status");
   }
 
   @Test
-  void twoFirstStartsWriteOneClassArchiveAndADamagedOneIsIgnored() throws IOException {
+  void concurrentFirstStartsWriteOneClassDataArchiveAndADamagedArchiveIsIgnored()
+      throws IOException {
     String version = "Twinbox " + Pom.version() + "\n";
     assertThat(run(0, "unset CI; twinbox --version & twinbox --version; wait $!"))
         .isEqualTo(version + version);
     Patience.whileAProcessStarts().until(() -> run(0, "ls .cache/twinbox").matches("\\d+\\.jsa\n"));
-    // Java's own archive does not have this class.
+    // The JDK's class data archive lacks SQLException, so this shows that Twinbox's is in use.
     assertThat(
             run(
                 0,
@@ -108,7 +109,7 @@ class ArchiveIT {
   }
 
   @Test
-  void withoutASuitableJavaItSaysWhatToInstall() throws IOException {
+  void withoutASuitableJavaTheLauncherSaysWhatToInstall() throws IOException {
     assertThat(run(127, "JAVA_HOME=/none twinbox"))
         .contains(
             "needs Java 17", "/none/bin/java (from JAVA_HOME) is not installed", "apt install");

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/** The route {@code produce-backfill} alone, without BigQuery and a database. */
 @CamelSpringBootTest
 @SpringBootTest(
     classes = {CamelAutoConfiguration.class, PGSimpleDataSource.class},
@@ -28,7 +27,7 @@ class BackfillRouteTest {
   private MockEndpoint produce;
 
   @Test
-  void stepsFollowOneAnotherUntilNothingIsLeftToRead() throws Exception {
+  void aBackfillRepeatsTheProduceRouteUntilNoTimeRangeIsLeftToRead() throws Exception {
     produce.expectedMessageCount(3);
     produce.whenAnyExchangeReceived(exchange -> exchange.setVariable("run", "a time range"));
     produce.whenExchangeReceived(3, exchange -> exchange.removeVariable("run"));

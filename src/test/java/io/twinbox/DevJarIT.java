@@ -23,7 +23,10 @@ class DevJarIT {
         .containsPattern(LocalBigQuery.MISSING == null ? " 3 +3 +3\n" : "no query runs");
   }
 
-  /** Other tests skip Java's verifier, which may need classes that pom.xml leaves out. */
+  /**
+   * Runs the dev jar with Java's bytecode verifier, which other tests turn off. The verifier may
+   * need classes that pom.xml leaves out of the jar.
+   */
   private static String run(String... arguments) {
     String verify = "-XX:+UnlockDiagnosticVMOptions -XX:+BytecodeVerificationRemote";
     try (TwinboxProcess command =
@@ -34,7 +37,7 @@ class DevJarIT {
   }
 
   @Test
-  void theOtherJarHasNoLocalBackend() throws IOException {
+  void theProductionJarContainsNoClassesForLocalDevelopment() throws IOException {
     try (ZipFile jar = new ZipFile("target/twinbox.jar")) {
       assertThat(jar.stream().map(ZipEntry::getName))
           .noneMatch(

@@ -23,7 +23,10 @@ import org.junit.platform.commons.annotation.Testable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** CI runs a test of each guarantee. {@link GuaranteesAreNotSkipped} sees to assumptions. */
+/**
+ * Checks that CI runs a test for each documented guarantee. Tests that a JUnit assumption skips are
+ * caught by {@link GuaranteesAreNotSkipped}.
+ */
 class GuaranteesTest {
 
   private static final Path SOURCES = Path.of("src/test/java");
@@ -44,11 +47,10 @@ class GuaranteesTest {
 
   @Test
   @EnabledIfEnvironmentVariable(named = "CI", matches = "true")
-  void ciSkipsNoTestForWantOfTheSqlEngine() {
+  void theLocalBigQueryIsAvailableInCiSoThatItsTestsAreNotSkipped() {
     assertThat(LocalBigQuery.MISSING).isNull();
   }
 
-  /** Whether the class has or inherits the test, and runs it. */
   private static boolean runsInCi(Class<?> type, String test) {
     return !Modifier.isAbstract(type.getModifiers())
         && Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
@@ -61,7 +63,8 @@ class GuaranteesTest {
   }
 
   /**
-   * A class inherits tags, but not {@code @Disabled} or conditions such as {@code @EnabledOnOs}.
+   * Returns whether CI may skip the test class or method. Inherited tags count, but JUnit does not
+   * inherit {@code @Disabled} or conditions such as {@code @EnabledOnOs}.
    */
   private static boolean mayBeLeftOut(AnnotatedElement element) {
     return findRepeatableAnnotations(element, Tag.class).stream()

@@ -18,7 +18,7 @@ import org.springframework.util.FileSystemUtils;
 class OwnRunIT {
 
   @Test
-  void commandsReachTheirOwnRunAndAKilledOneLeavesNothingBehind(@TempDir Path home)
+  void commandsReachTheLocalRunOfTheirProjectAndKillingTheRunRemovesItsDatabase(@TempDir Path home)
       throws IOException {
     Path first = home.resolve("first");
     Path copy = home.resolve("50% of a#b?c&d");
@@ -53,7 +53,7 @@ class OwnRunIT {
 
   @Test
   @Tag("slow")
-  void aRestoreCanBeRehearsed(@TempDir Path home) {
+  void aDatabaseRestoreCanBePractisedInTheLocalRun(@TempDir Path home) {
     Path shop = home.resolve("shop");
     run(0, home, "init", "shop");
     String[] emit = {

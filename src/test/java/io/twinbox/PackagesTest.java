@@ -14,11 +14,11 @@ class PackagesTest {
 
   private static final Pattern TABLE_ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|");
 
-  /** The package's own declaration, an import, or a qualified name in the code. */
+  /** Matches a Twinbox package in a package declaration, an import or a qualified name. */
   private static final Pattern PACKAGE =
       Pattern.compile("\\b(io\\.twinbox(?:\\.[a-z]+)*)(?:;|\\.[A-Z])");
 
-  /** If all imports point down one list, no packages import each other, even through others. */
+  /** Rules out import cycles: a package may import only packages that are listed below it. */
   @Test
   void packagesImportOnlyThoseBelowThemOnTheArchitecturePage() throws IOException {
     String page = Files.readString(Path.of("docs/architecture.md"));
@@ -36,9 +36,8 @@ class PackagesTest {
     }
   }
 
-  /** Whatever order the page gives them. */
   @Test
-  void nothingThatRunsInAPodImportsATool() throws IOException {
+  void onlyTheMainClassImportsTheCommandPackages() throws IOException {
     Path root = Path.of("src/main/java/io/twinbox");
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

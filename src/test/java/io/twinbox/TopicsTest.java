@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs the tests of every topic in this repository. They find the mistakes that people make. */
+/** Runs the YAML tests of every sample topic, and checks that they catch typical mistakes. */
 class TopicsTest {
 
   private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("local");
@@ -55,7 +55,7 @@ class TopicsTest {
         result.test(), () -> assertThat(result).isEqualTo(new Result(result.test(), List.of())));
   }
 
-  /** Runs the sample's tests after an edit, and returns what is printed. */
+  /** Edits a mistake into a copy of the invoices topic, and returns the failures of its tests. */
   private static List<String> mistakes(Path topic, String file, String correct, String mistaken)
       throws Exception {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topic);
@@ -69,14 +69,14 @@ class TopicsTest {
   }
 
   @Test
-  void theChargesFolderOfAnEarlierVersionPassesItsTest() throws Exception {
+  void theSampleTopicOfAnEarlierReleaseStillPassesItsTest() throws Exception {
     assertThat(run(Path.of("src/test/resources/released/0571087-charges")))
         .singleElement()
         .returns(List.of(), Result::mistakes);
   }
 
   @Test
-  void aFormHasAnAmountInTheWrongUnit(@TempDir Path topic) throws Exception {
+  void aTopicTestFailsIfARequestHasAnAmountInTheWrongUnit(@TempDir Path topic) throws Exception {
     FileSystemUtils.copyRecursively(Path.of("topics/charges"), topic);
     Path call = topic.resolve("call.camel.yaml");
     Files.writeString(call, Files.readString(call).replace("EUR)", "3)"));
@@ -87,7 +87,8 @@ class TopicsTest {
   }
 
   @Test
-  void aBalanceIsOverwritten(@TempDir Path topic) throws Exception {
+  void aTopicTestFailsIfTheHandlerOverwritesABalanceInsteadOfAddingToIt(@TempDir Path topic)
+      throws Exception {
     assertThat(
             mistakes(
                 topic, "update-balance.sql", "b.balance + excluded.balance", "excluded.balance"))
@@ -99,7 +100,7 @@ class TopicsTest {
   }
 
   @Test
-  void anEventKeyIsNotUnique(@TempDir Path topic) throws Exception {
+  void aTopicTestFailsIfDifferentEventsShareAnEventKey(@TempDir Path topic) throws Exception {
     assertThat(mistakes(topic, "query.sql", "invoice.event_id AS", "invoice.invoice_id AS"))
         .contains(
             "invoices.test.yaml:18: customer_balance {customer_id: C1}: balance is 119 instead of 0,"
@@ -109,7 +110,8 @@ class TopicsTest {
   }
 
   @Test
-  void aHandlerDependsOnTheOrder(@TempDir Path topic) throws Exception {
+  void aTopicTestFailsIfTheHandlerDependsOnTheOrderOfUnorderedEvents(@TempDir Path topic)
+      throws Exception {
     assertThat(
             mistakes(
                 topic,

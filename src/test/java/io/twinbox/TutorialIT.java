@@ -36,7 +36,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebDriverException;
 
-/** Follows both parts of the tutorial in a shell, with the archive's files. */
+/** Runs the commands of both tutorial pages in a shell, with the release archive's launcher. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
@@ -62,7 +62,7 @@ class TutorialIT {
   @AfterAll
   void stopTheRun() {
     if (run != null) {
-      // Like Ctrl-C, this also stops its PostgreSQL.
+      // Like Ctrl-C, SIGTERM makes `twinbox run` stop its PostgreSQL too.
       run.process.destroy();
       patiently().until(() -> !run.process.isAlive());
       run = null;
@@ -83,7 +83,7 @@ class TutorialIT {
       } else if (step instanceof Command command) {
         type(command);
       } else if (step instanceof Printed printed) {
-        // Other lines can come in between.
+        // `twinbox run` may print other lines between the expected ones, so add wildcards.
         awaitFromRun(printed.lines().lines().collect(joining("\n…\n", "…\n", "\n…")));
       } else if (step instanceof Stop) {
         stopTheRun();
@@ -91,15 +91,15 @@ class TutorialIT {
     }
   }
 
-  /** The command has repaired the lamp, so the clicks get a dead letter of their own. */
+  /** The previous test has repaired the tutorial's dead letter, so this test creates another. */
   @Test
   @Order(2)
-  void theClicksRepairADeadLetterToo() throws IOException {
+  void theTutorialsStepsInTheWebConsoleRepairADeadLetter() throws IOException {
     assertThat(isFinished).as("The commands have passed").isTrue();
     WebDriver browser = Chromium.start();
     try {
       type(forRugs("twinbox emit"));
-      // The run prints this when the retries are over.
+      // Wait for the summary that `twinbox run` prints once the message's retries are over.
       awaitFromRun("…\nAt the provider: charges … (3), …\n…");
       type(forRugs("twinbox sql"));
 
@@ -147,7 +147,7 @@ class TutorialIT {
       run = start(line);
       awaitFromRun(command.output() + "…");
     } else if (line.startsWith("twinbox sql 'SELECT")) {
-      // The event may still be on its way.
+      // The emitted event may not have been applied yet, so retry the SELECT.
       patiently().untilAsserted(() -> assertShown(line, execute(line), command.output()));
     } else {
       assertShown(line, execute(line), command.output());
@@ -180,7 +180,7 @@ class TutorialIT {
                     Path.of("target/twinbox/bin").toAbsolutePath() + ":" + System.getenv("PATH"),
                 "JAVA_HOME", System.getProperty("java.home"),
                 "HOME", home.toString(),
-                // Keeps the developer's own Google credentials out.
+                // Hide the developer's own Google credentials from the command.
                 "CLOUDSDK_CONFIG", home.toString()));
     return new Shell(shell.start(), log);
   }
@@ -197,7 +197,10 @@ class TutorialIT {
     return match.group(1);
   }
 
-  /** A line of just {@code …} stands for any lines, and within a line it stands for any text. */
+  /**
+   * Compares a command's output with the tutorial. There, a line of only {@code …} matches any
+   * lines, and {@code …} within a line matches any text.
+   */
   private static void assertShown(String command, String actual, String shown) {
     String pattern =
         comparable(shown)
@@ -213,7 +216,7 @@ class TutorialIT {
         .isTrue();
   }
 
-  /** Without ids, ports, the run's column of seconds, and the width of columns. */
+  /** Masks the parts of the output that vary: ids, ports, elapsed seconds and column widths. */
   private static String comparable(String output) {
     return output
         .lines()
@@ -224,7 +227,6 @@ class TutorialIT {
         .collect(joining());
   }
 
-  /** Returns the text, which the page must show in bold. */
   private static String bold(String text) {
     assertThat(Tutorial.PAGE).contains("**" + text + "**");
     return text;

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Event keys are the order numbers 1 to 4. Stored message 1 is order 3, and 2 is order 4. */
+/**
+ * Tests ids that could mean either an event key or a stored message. The events have the keys 1 to
+ * 4, and the stored messages with the ids 1 and 2 belong to the events 3 and 4.
+ */
 @Tag("slow")
 class AmbiguousIdsTest extends CommandTestBase {
 
@@ -54,7 +57,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void everyCommandRefusesANumberThatNamesTwoOrders() {
+  void everyCommandRejectsANumberThatIsBothAnEventKeyAndAStoredMessagesId() {
     for (String command :
         List.of(
             "erase --reason=why --yes --ids=3,",
@@ -76,7 +79,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aPrefixSaysWhichIsMeant() {
+  void thePrefixStoredOrEventResolvesAnAmbiguousId() {
     run("payload", "--id=stored:1");
     assertThat(out.toString()).contains("\"order\": 3");
     run("test", "--from=event:1");
@@ -99,14 +102,14 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void theIdOfAStoredMessageThatIsGoneStaysAmbiguous() {
+  void anIdStaysAmbiguousAfterItsStoredMessageIsDeleted() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
 
     assertNotDiscarded("2", "stored:2 for a stored message that is gone", "event:2");
   }
 
   @Test
-  void aConsumerFindsTheSourceWithoutTheSettingAndTheEventWithoutItsOutbox() {
+  void anAmbiguousIdIsDetectedEvenWithoutTheSourceSettingOrTheOutboxRow() {
     jdbc.execute("DELETE FROM produce_watermark");
     assertNotDiscarded("1", "event:1");
 
@@ -117,7 +120,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void readingsThatAreTheSameMessageAreNotAmbiguous() {
+  void anIdIsNotAmbiguousIfAllItsInterpretationsNameTheSameMessage() {
     useOrderNumbersAsKeys();
 
     for (int run = 0; run < 2; run++) {
@@ -129,7 +132,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void erasureKnowsTheKeyOfAMessageThatHasNotArrived() {
+  void eraseRejectsAStoredMessagesIdThatIsAlsoTheKeyOfAnUndeliveredMessage() {
     useOrderNumbersAsKeys();
     jdbc.execute("UPDATE pubsub_outbox SET id = gen_random_uuid() WHERE seq = 1");
     jdbc.update("DELETE FROM pubsub_outbox_done WHERE id = CAST(? AS uuid)", order(1));
@@ -138,7 +141,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void textCanBeAmbiguousToo() {
+  void aNonNumericIdThatMatchesSeveralMessagesOrEventsIsRejected() {
     String first =
         jdbc.queryForObject("SELECT outbox_put('orders', 'a', event_key => 'A')", String.class);
     jdbc.execute("UPDATE transactional_inbox_dead_letter SET idempotency_key = 'A' WHERE id = 1");
@@ -160,7 +163,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void searchListsEveryReading() {
+  void searchListsEveryMatchOfAnAmbiguousId() {
     run("search", "--for=1", "--json");
     assertThat(out.toString()).contains(order(1), order(3));
 
@@ -172,7 +175,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void theAuditTrailTellsAKeyFromAStoredId() {
+  void theAuditTrailDistinguishesAMessageKeyFromAStoredMessagesId() {
     useOrderNumbersAsKeys();
     repair("inbox-discard --ids=stored:1");
     repair("erase --ids=key:1");
@@ -184,7 +187,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void whatTwinboxPrintsCanBePassedOn() {
+  void commandsPrintAmbiguousIdsWithAPrefixSoThatOtherCommandsAcceptThem() {
     run("reconcile", "--from=2000-01-01");
     assertThat(out.toString()).containsPattern("inbox-replay .*--ids=stored:[12],stored:[12]");
 

@@ -19,12 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tries every state of a call with every way to change it. JMX and the console run the same files
- * as the commands.
+ * Runs every repair against every state that a call to an external service can have. JMX and the
+ * console run the same SQL files as the commands, so this test covers them too.
  */
 class CallDecisionsTest extends HeldDatabaseTestBase {
 
-  /** The column in OUTCOMES, the state, the message's attempts, and the columns of its call. */
+  /**
+   * The call states under test. Each row has the state's column letter in OUTCOMES, its name, the
+   * message's number of attempts, and the SQL assignments that put a call into the state.
+   */
   private static final List<String[]> STATES =
       table(
           """
@@ -52,8 +55,10 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       """);
 
   /**
-   * A dot: skipped. R: replayed. S: replayed, and its doubt is settled. A: answered. K: made with a
-   * new key. M: made with its key. W: waived. D: discarded. C: continued with new settings.
+   * The expected effect of each repair (row) on each call state (column). A dot: skipped. R:
+   * replayed. S: replayed, and no longer in doubt. A: given a response. K: made with a new
+   * idempotency key. M: made with the same key. W: waived. D: discarded. C: continued with new
+   * settings.
    */
   private static final List<String[]> OUTCOMES =
       table(
@@ -153,7 +158,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void eachWayChangesOnlyTheStatesThatAllowIt() {
+  void eachRepairChangesACallOnlyInTheStatesThatAllowTheRepair() {
     assertThat(jdbc.queryForList("SELECT state FROM inbox_call ORDER BY id", String.class))
         .isEqualTo(STATES.stream().map(state -> state[1]).toList())
         .containsAll(jdbc.queryForList("SELECT state FROM call_rule", String.class));
@@ -161,7 +166,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
     assertThat(OUTCOMES)
         .allSatisfy(way -> assertThat(outcomes(way[1])).as(way[1]).isEqualTo(way[0]));
 
-    // Nothing offers a repair that would be skipped.
+    // Every repair that Twinbox suggests for a call must be allowed in the call's state.
     for (Map<String, Object> offer :
         jdbc.queryForList(
             """
@@ -206,7 +211,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aDecisionWaitsForAnAttemptThatIsBeginning() throws Exception {
+  void aRepairWaitsForAConcurrentCallAttemptAndLeavesItsIdempotencyKeyUnchanged() throws Exception {
     try (Connection pod = jdbc.getDataSource().getConnection()) {
       pod.setAutoCommit(false);
       Databases.jdbc(pod)
@@ -228,7 +233,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void noOtherRepairWritesACall() throws IOException {
+  void onlyTheListedSqlFunctionsWriteToTheTableOfCalls() throws IOException {
     String writes = "(?is).*(UPDATE|INTO|DELETE\\s+FROM)\\s+transactional_inbox_call.*";
     List<String> writers =
         new ArrayList<>(
@@ -249,23 +254,24 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
         .as("A repair has to go through call_decide")
         .containsExactlyInAnyOrder(
             "call_decide",
-            // These record an attempt, or lock it out.
+            // The next functions are exempt, because they only record or prevent a call attempt.
             "call_begin",
             "call_files_changed",
             "call_prevent",
             "call_settings_changed",
             "inbox_read_old_error",
-            // These only add doubt.
+            // The next functions are exempt, because they only mark calls as in doubt.
             "call_doubt",
             "inbox_restore_calls",
-            // These are for messages that have had no attempt, or will have no more.
+            // The next functions are exempt, because they only touch messages that have never been
+            // attempted or will not be attempted again.
             "inbox_store_history",
             "inbox_erase_message",
             "inbox_remove_content");
   }
 
   @Test
-  void theManualShowsTheRules() throws IOException {
+  void theManualListsTheRepairsThatEachCallStateAllows() throws IOException {
     assertThat(Files.readString(Path.of("docs/architecture.md")))
         .contains(
             jdbc.queryForObject(
@@ -275,7 +281,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void theAuditTrailSaysWhichRepairHasGivenACallANewKey() throws IOException {
+  void theAuditTrailSaysWhichRepairGaveACallANewIdempotencyKey() throws IOException {
     repair("call-never-made --ids=i");
     repair("call-start-over --ids=k");
     repair("call-resend --id=d --refusal=refusal");

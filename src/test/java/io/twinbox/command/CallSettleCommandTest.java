@@ -11,11 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an export proves. The message "first" was applied a day before the backup. */
+/**
+ * Tests {@code call-settle}, which reads an external service's CSV export to decide which calls
+ * were made before a restore. The message "first" was applied a day before the backup.
+ */
 class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
-  void theServicesRecordsSettleCallsAsASpreadsheetSavesThem() throws IOException {
+  void aCsvExportSavedByASpreadsheetSettlesTheCallsInDoubt() throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
     repair("restore");
     String file =
@@ -30,7 +33,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void noCallIsMadeFromAFileThatMayBeTheWrongOne() throws IOException {
+  void noCallIsMadeIfTheExportIsMalformedOrHasUnknownKeys() throws IOException {
     String key = emit("a");
     repair("restore");
 
@@ -41,14 +44,14 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
     assertThat(settle("--others=make", "Idempotency key,response\nfirst,paid")).isZero();
     assertThat(calls()).containsExactly("a settled");
-    // Its call may have been made since the export.
+    // A settled call may have been made since the export, so a second run must not settle it again.
     jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
     settle("--others=make", "");
     assertThat(out.toString()).contains("No call is in doubt");
   }
 
   @Test
-  void anEmptyExportOrItsFirstPageMakesNoCall() throws IOException {
+  void noCallIsMadeIfTheExportIsEmptyOrLacksItsOlderRows() throws IOException {
     String older = emit("older");
     String newer = emit("newer");
     emit("never made");
@@ -72,7 +75,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aCallThatWasOpenAtTheBackupNeedsAnExportFromBeforeIt() throws IOException {
+  void aCallInFlightAtTheBackupNeedsAnExportThatBeginsBeforeTheCall() throws IOException {
     jdbc.update(
         """
         INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at) SELECT 'charges', ?, active_at + '2 seconds' FROM twinbox_database;
@@ -86,7 +89,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void statingHowFarAnExportReachesLiftsOnlyThatCheck() throws IOException {
+  void theCompleteSinceOptionSkipsOnlyTheCheckThatTheExportBeginsEarlyEnough() throws IOException {
     emit("a");
     put("without a key");
     repair("restore");
@@ -108,7 +111,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anotherConsumersRowsNeitherAnswerACallNorProveAnything() throws IOException {
+  void exportRowsWithAnotherConsumersKeySuffixSettleNoCall() throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"));
     repair("restore");
     jdbc.execute(
@@ -129,7 +132,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theFirstOfTwoRequestsDoesNotAnswerACall() throws IOException {
+  void aCallStaysInDoubtIfTheExportListsOnlyTheFirstOfItsTwoRequests() throws IOException {
     Object[] keys = {emit("whole"), emit("half"), emit("none")};
     repair("restore");
     String file = "first/one,1\nfirst/two,2\n%s/one,1\n%1$s/two,2\n%2$s/one,1\n".formatted(keys);
@@ -160,8 +163,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void keysWithoutASuffixProveNothingIfTheyCanBeAnotherConsumers(boolean isInThisDatabase)
-      throws IOException {
+  void exportKeysWithoutASuffixSettleNoCallIfTheyCouldBelongToAnotherConsumer(
+      boolean isInThisDatabase) throws IOException {
     Object[] keys = {emit("placed"), emit("refunded"), emit("by hand")};
     repair("restore");
     jdbc.execute(
@@ -184,7 +187,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void aDryRunAsksToCountTheRowsOfAFileThatEndsBeforeTheHoldDid() throws IOException {
+  void aDryRunWarnsThatAnExportWithoutCallsAfterTheRestoreMayBeTruncated() throws IOException {
     String settled = emit("on the first page");
     emit("on the second page");
     repair("restore");
@@ -204,7 +207,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void theRowOfAnEventThatWillArriveInDoubtBlocksNoOtherCall() throws IOException {
+  void anExportRowForAnUnpublishedEventInDoubtDoesNotPreventSettlingOtherCalls()
+      throws IOException {
     String schedule =
         "SELECT outbox_schedule('orders', 'x', event_key => ?, due_at => now() + interval '1 day')";
     String scheduled = jdbc.queryForObject(schedule, String.class, "during the hold");
@@ -222,7 +226,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void theRightFileReplacesTheResponseOfADeadLetter() throws IOException {
+  void aCorrectedExportReplacesTheWrongResponseStoredForADeadLetter() throws IOException {
     String key = emit("a");
     repair("restore");
     settle("--others=keep", key + ",wrong column");
@@ -238,7 +242,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void afterAFailoverTheOldServicesExportIsNotEnough() throws IOException {
+  void afterTheServiceSettingsChangeAnExportMustBeDeclaredCompleteBeforeCallsAreMade()
+      throws IOException {
     emit("a");
     jdbc.execute("UPDATE transactional_inbox_consumer SET settings_changed_at = now()");
     repair("restore");

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The function outbox_cancel, and what happens if the key of a scheduled event is used again. */
 class CancelTest extends HeldDatabaseTestBase {
 
   private static final String CANCEL = "SELECT outbox_cancel('orders', 'a')";
@@ -69,7 +68,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aCancelledEventNeverComesAndARetryGetsTheSameAnswer() throws SQLException {
+  void aCancelledEventIsNeverEmittedAndCancellingItAgainStillReturnsTrue() throws SQLException {
     neverRestored();
     assertThat(cancel()).as("an unknown key").isFalse();
     jdbc.execute(schedule("0"));
@@ -100,7 +99,7 @@ class CancelTest extends HeldDatabaseTestBase {
   @ParameterizedTest
   @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"})
   @Tag("slow")
-  void ofACancellationAndAConcurrentEmissionOnlyTheFirstSucceeds(String isolation)
+  void ifCancellingAndEmittingAnEventRaceOnlyTheFirstSucceeds(String isolation)
       throws SQLException {
     neverRestored();
     for (List<String> race :
@@ -134,7 +133,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theManualsRecipeMovesAReminderUntilItIsEmitted() {
+  void theManualsSqlReschedulesAReminderOnlyUntilItIsEmitted() {
     neverRestored();
     jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
     jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
@@ -155,7 +154,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void schedulingWithoutEffectIsReportedButARetryIsNot() throws SQLException {
+  void anIgnoredAttemptToRescheduleAnEventWarnsButAPlainRetryDoesNot() throws SQLException {
     neverRestored();
     assertThat(warningOf(schedule("0")) + warningOf(schedule("23 hours"))).isEmpty();
     assertThat(warningOf(schedule("25 hours"))).contains("keeps that time");
@@ -192,7 +191,8 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void whatASerializableTransactionCannotSeeIsReportedWhenItIsDue() throws SQLException {
+  void anEmittedKeyThatASerializableTransactionSchedulesAgainIsReportedWhenDue()
+      throws SQLException {
     neverRestored();
     jdbc.execute(PUT);
     try (Connection session = begin("SERIALIZABLE")) {
@@ -207,7 +207,7 @@ class CancelTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void afterARestoreOnlyAnOperatorCancelsWhatMayHaveBeenEmitted() throws SQLException {
+  void afterARestoreOnlyAnOperatorCanCancelAnEventThatMayHaveBeenEmitted() throws SQLException {
     assertThat(
             warningOf(
                 String.join(

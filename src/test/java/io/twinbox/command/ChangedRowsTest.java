@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What people see of rows that changed after they were sent. */
 class ChangedRowsTest extends CommandTestBase {
 
   @BeforeEach
@@ -16,7 +15,7 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void payloadsThatWereNotSentShowEverywhereUntilTheyAreAccepted() throws IOException {
+  void changedRowsAppearInAllReportsUntilAnOperatorAcceptsThem() throws IOException {
     emit("O-1", "line 1", "line 2", "line 3");
     emit("O-2", "line 1", "line 2");
     emit("O-3", "same", "same");
@@ -52,7 +51,7 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void aRowThatChangesOnceMoreShowsAgainAndDoesNotCloseByItself() throws IOException {
+  void anAcceptedRowThatChangesAgainIsReportedUntilItIsAcceptedAgain() throws IOException {
     emit("O-1", "10", "20");
     repair("accept-changed");
     emit("O-1", "20");
@@ -68,7 +67,7 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void payloadsThatTakeTurnsAreAcceptedTogether() throws IOException {
+  void acceptingARowThatAlternatesBetweenPayloadsAcceptsAllOfThosePayloads() throws IOException {
     emit("O-1", "a", "b", "c", "a", "b", "c");
     repair("accept-changed");
 

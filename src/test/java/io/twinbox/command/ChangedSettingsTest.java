@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A team deploys another address or API key while calls are open. */
+/** Tests deploying a new URL or API key for an external service while calls are unfinished. */
 @Tag("slow")
 class ChangedSettingsTest extends CommandTestBase {
   @AutoClose private final LocalProvider provider = new LocalProvider(0);
@@ -66,7 +66,7 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void onlyRefusedCallsFollowAFailoverAndTheOthersGoOnAfterItIsUndone() {
+  void afterTheServiceUrlChangesRefusedCallsAreRetriedButCallsWithUnknownOutcomeWait() {
     fail("unknown", 504);
     fail("refused", 401);
 
@@ -83,7 +83,8 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void confirmingTheAccountRepeatsCallsWithTheirKeysAndWaivesNothingElse() throws IOException {
+  void confirmingThatANewApiKeyIsForTheSameAccountRepeatsOnlyCallsThatAreSafeToRepeat()
+      throws IOException {
     List.of("recent", "old", "edited").forEach(key -> fail(key, 504));
     deploy("/main", "new-secret");
     await(0, 3);
@@ -114,7 +115,7 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void aRepublishedEventIsNotChargedAtAnotherAddress() {
+  void anEventCreatedBeforeTheServiceUrlChangedIsNotSentToTheNewUrl() {
     Instant created = Instant.now();
     deploy("/standby", "old-secret");
 
@@ -126,7 +127,7 @@ class ChangedSettingsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aReplayAfterARestoreDoesNotFollowAFailover(boolean failsOverFirst) {
+  void aReplayAfterARestoreDoesNotSendACallInDoubtToANewServiceUrl(boolean failsOverFirst) {
     stopPods();
     jdbc.execute(
         """

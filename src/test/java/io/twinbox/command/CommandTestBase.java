@@ -56,7 +56,7 @@ abstract class CommandTestBase extends TwinboxTest {
     return line.execute(arguments);
   }
 
-  /** Some columns of each row of a command's JSON. */
+  /** Runs a command with --json, and returns the given columns of each row, joined by spaces. */
   List<String> rows(String command, String... columns) throws IOException {
     run((command + " --json").split(" "));
     List<String> rows = new ArrayList<>();
@@ -71,13 +71,11 @@ abstract class CommandTestBase extends TwinboxTest {
     return run((command + " --reason=INC-7 --yes").split(" "));
   }
 
-  /** Commits a repair, and returns its output with single spaces. */
   String repair(String command) {
     assertThat(commit(command)).as("%s%s", out, err).isZero();
     return out.toString().replaceAll(" +", " ");
   }
 
-  /** Some columns of each row of a metric. */
   List<String> metric(String file, String... columns) {
     return new NamedParameterJdbcTemplate(jdbc)
             .queryForList(

@@ -33,7 +33,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** The commands of twinbox-dev.jar. */
 @Tag("slow")
 class DevCommandsTest implements LocalBackends {
 
@@ -92,7 +91,6 @@ class DevCommandsTest implements LocalBackends {
     return Map.of();
   }
 
-  /** Returns the output, with short paths. */
   private String run(int exitCode, String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
@@ -121,7 +119,6 @@ class DevCommandsTest implements LocalBackends {
     Files.writeString(file, Files.readString(file).replace(correct, mistaken));
   }
 
-  /** {@code TutorialIT}, a long test, also runs the project and compares the output. */
   @Test
   void theProjectOfTheTutorialPassesItsCheckAndItsTests() throws IOException {
     for (Tutorial.Step step : Tutorial.steps()) {
@@ -144,7 +141,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aRemovedFolderIsAWarningThatStrictRejectsAndFixRepairs() throws IOException {
+  void checkWarnsOfADeletedFolderInTheDeploymentAndTheFixOptionRemovesTheEntry()
+      throws IOException {
     run(0, "init DIR");
     String deployed = Files.readString(project.resolve("deploy/kustomization.yaml"));
     run(0, "add stock --project DIR");
@@ -158,7 +156,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aWarningFailsOnlyStrictTestsAndANoteFailsNothing() throws IOException {
+  void warningsFailOnlyInStrictModeAndNotesNeverFail() throws IOException {
     initWithQuery();
     Files.writeString(
         project.resolve("topics/orders/ledger/query.test.yaml"),
@@ -175,7 +173,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void eachProjectInARepositoryGetsAJobAtItsTop() throws IOException {
+  void initWritesEachProjectsCiWorkflowAtTheRepositoryRoot() throws IOException {
     Files.createDirectory(project.resolve(".git"));
     for (String name : List.of("billing", "shop")) {
       run(0, "init DIR/services/" + name);
@@ -187,7 +185,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void whatInitAndAddWriteAndOurOwnProjectsPassTheJobThatInitWrites() throws IOException {
+  void generatedAndSampleProjectsPassTheGeneratedCiWorkflow() throws IOException {
     initWithQuery();
     run(0, "add --topic stock --consumer audit --project DIR");
     assertThat(project.resolve(".github/workflows/twinbox.yaml"))
@@ -206,7 +204,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aProjectMayHaveAnyPathAndFilesThatEmacsHasOpen() throws IOException {
+  void specialCharactersInTheProjectPathAndEmacsLockFilesAreTolerated() throws IOException {
     project = project.resolve("50% feature%2Fx a+b#c?d&e=f;g,h*[i]{j}");
     initWithQuery();
     for (String open : List.of("shop.orders.schema.json", "ledger/a.operation.sql")) {
@@ -262,7 +260,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aProjectDeploysAllThatWasAddedToIt() throws IOException {
+  void theGeneratedDeploymentIncludesEveryAddedTopicAndConsumer() throws IOException {
     Files.createDirectories(project.resolve("deploy/of-a-service"));
     Path deploy = project.resolve("deploy-twinbox");
     run(0, "init DIR");
@@ -281,7 +279,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aNewClusterAndItsStagingHaveInstancesOfTheirOwn() throws IOException {
+  void withTheNewClusterOptionProductionAndStagingEachGetAClusterAndADatabase() throws IOException {
     run(0, "init DIR --new-cluster --google-project=shop-1 --region=us-east1");
     run(0, "add-environment staging --project DIR");
 
@@ -321,7 +319,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aDatasetThatTerraformDoesNotListIsNoted() throws IOException {
+  void checkNotesAQueriedDatasetThatTheTerraformFileDoesNotList() throws IOException {
     run(0, "init DIR --query");
     assertThat(datasetsToAdd("orders")).isEmpty();
     Files.writeString(
@@ -355,7 +353,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void totalsThatCannotBeComparedAreReported() throws IOException {
+  void checkReportsTotalsQueriesThatAreInvalidOrDoNotMatchEachOther() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), project);
     Path inPostgres = project.resolve("ledger.totals.postgres.sql");
     String valid = Files.readString(inPostgres);
@@ -409,7 +407,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void whatTheLocalBigQueryLacksIsNotedAndItsTestsAreSkipped() throws IOException {
+  void aFunctionThatTheLocalBigQueryLacksCausesANoteAndSkipsTheQueryTests() throws IOException {
     givenTest(
         """
         - name: Needs BigQuery
@@ -432,9 +430,10 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void withoutALocalBigQueryTestsAreSkippedUnlessGooglesIsAskedFor() throws IOException {
+  void withoutALocalBigQueryQueryTestsAreSkippedUnlessTheRealBigQueryIsRequested()
+      throws IOException {
     initWithQuery();
-    // Keeps a developer's own project out of this test.
+    // Skip the test if a Google Cloud project is set, so that it never uses the real BigQuery.
     assumeThat(System.getenv("GOOGLE_CLOUD_PROJECT")).isNull();
 
     assertThat(run(1, "test --bigquery DIR")).contains("Set GOOGLE_CLOUD_PROJECT");
@@ -449,7 +448,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void totalsMayUseAllOfBigQueryButMayNotBeAScript() throws IOException {
+  void aTotalsQueryMayUseAnyBigQueryFeatureButMustBeASingleSelect() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), project);
     Path totals = project.resolve("ledger.totals.bigquery.sql");
     String valid = Files.readString(totals);
@@ -467,7 +466,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aTableWithoutASchemaIsNotedUnlessItsNameSeemsMisspelled() throws IOException {
+  void aMissingTableSchemaIsOnlyANoteUnlessTheTableNameSeemsMisspelled() throws IOException {
     initWithQuery();
 
     edit("orders/query.sql", "FROM shop.orders", "FROM shop.rates, shop.orders");
@@ -477,7 +476,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void givenRowsThatProductionWouldNotReadGetAWarning() throws IOException {
+  void testInputRowsThatProductionWouldNotReadGetAWarning() throws IOException {
     givenTest(
         """
         - name: Too early
@@ -499,7 +498,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aNewProjectPassesUntilItsSqlDoesNotFitItsTables() throws IOException {
+  void aNewProjectPassesItsTestsAndCheckReportsMisspelledColumnsInItsSql() throws IOException {
     Files.writeString(project.resolve("README.md"), "A service");
     initWithQuery();
     run(0, "add stock-moves ledger --project DIR");

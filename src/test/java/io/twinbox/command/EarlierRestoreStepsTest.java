@@ -14,13 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands of the procedures that 0.6.0 had for a restore keep working. */
+/** Checks that the restore procedures documented for version 0.6.0 still work. */
 class EarlierRestoreStepsTest extends RestoreTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {48, 0})
   @Tag("long")
-  void theConsumersDatabase(int hoursLater) throws Exception {
+  void afterRestoringTheConsumersDatabaseEachEventIsAppliedOnceAndInOrder(int hoursLater)
+      throws Exception {
     startWithInboxIn(createDatabase());
     emitAndApply(1, 2);
     refuse("dead in the backup");
@@ -38,14 +39,14 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     bringBack("--stopped=" + stopped);
     int lookedUp = finishConsumersSteps(repairs);
 
-    // Those that only waited in Pub/Sub are not among them.
+    // Messages that never left Pub/Sub had no call, so the operator need not look them up.
     assertThat(lookedUp).isEqualTo(hoursLater == 0 ? 0 : 10);
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
 
   @Test
   @Tag("slow")
-  void theOutboxsDatabase() throws Exception {
+  void afterRestoringTheOutboxDatabaseEachEventIsAppliedOnceAndInOrder() throws Exception {
     startWithInboxIn(createDatabase());
     emitAndApply(1, 2);
     backUp(databaseUrl);
@@ -65,7 +66,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     emit(4);
     put("never published");
     dispatch = start("dispatch");
-    // These steps are new. The consumer ignores the events that it has applied.
+    // The procedure of 0.6.0 did not have the following steps. They are safe, because the consumer
+    // skips events that it has already applied.
     repair("restore");
     eventually().until(() -> backlog() == 0 && count("pubsub_outbox_queue") == 0);
     repair("inbox-replay --error-like=event_key");
@@ -84,7 +86,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
 
   @Test
   @Tag("slow")
-  void aDatabaseThatHoldsBoth() throws Exception {
+  void afterRestoringADatabaseWithOutboxAndInboxEachEventIsAppliedOnceAndInOrder()
+      throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1, 2);
     refuse("dead in the backup");
@@ -113,7 +116,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
 
-  /** What the incident notes say: the ids of events. */
+  /** The ids of the events that the operator repaired between the backup and the restore. */
   private record Repairs(String discarded, List<String> repeated) {}
 
   private Repairs repairAfterTheBackup() {
@@ -147,7 +150,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
         .isZero();
   }
 
-  /** Returns how many calls the operator had to look up. */
+  /** Finishes the restore, and returns how many calls had to be looked up at the provider. */
   private int finishConsumersSteps(Repairs repairs) throws IOException {
     repairInbox("inbox-discard", "--ids=" + storedId(repairs.discarded));
     repairs.repeated.forEach(key -> lookUp(storedId(key), key));
@@ -204,7 +207,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     return id;
   }
 
-  /** Moves the outbox's times and the operator's notes into the past. The provider forgets keys. */
+  /** Simulates passing time: backdates the outbox and the backup, and expires idempotency keys. */
   private void pass(int hours) {
     if (hours > 0) {
       remembered.clear();

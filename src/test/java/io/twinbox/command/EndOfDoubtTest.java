@@ -8,7 +8,10 @@ import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Follows a chain of scheduled events after a restore that has lost an hour. */
+/**
+ * Tests how long a chain of renewals, each of which schedules the next, stays in doubt after a
+ * database restore that lost one hour. A renewal is in doubt if it may have been charged already.
+ */
 class EndOfDoubtTest extends CommandTestBase {
   private int renewals;
 
@@ -23,7 +26,7 @@ class EndOfDoubtTest extends CommandTestBase {
         "INSERT INTO twinbox_restore VALUES (now() - CAST(? AS interval), now())", lostTime);
   }
 
-  /** Moves the past back by some days. */
+  /** Simulates passing days by backdating the restore and the scheduled events. */
   private void pass(int days) {
     jdbc.execute(
         """
@@ -35,7 +38,7 @@ class EndOfDoubtTest extends CommandTestBase {
             .replace("DAYS", "interval '%d days'".formatted(days)));
   }
 
-  /** Applies the due renewal, waits for the one that it schedules, and says if that is in doubt. */
+  /** Applies the due renewal, advances to the next, and returns whether the next is in doubt. */
   private boolean renew(int days, boolean wasMade) {
     jdbc.execute(
         """
@@ -61,7 +64,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void twoMonthlyRenewalsAreInDoubtAsRestoreSays() {
+  void monthlyRenewalsStayInDoubtForThe35DaysThatRestoreAnnounces() {
     run("restore");
     Instant ends = Instant.parse(out.toString().replaceFirst("(?s).*is due after (\\S+Z).*", "$1"));
 
@@ -70,14 +73,14 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void settlingLateDoesNotShortenTheChainInDoubt() {
+  void settlingLateDoesNotReduceTheNumberOfRenewalsInDoubt() {
     pass(100);
 
     assertThat(furtherRenewalsInDoubt(10)).isEqualTo(4);
   }
 
   @Test
-  void aCallThatWasMadePassesOnTheDoubtHoweverLateItIsDue() {
+  void ifARenewalWasAlreadyChargedTheNextRenewalIsInDoubtHoweverLateItIsDue() {
     renew(90, false);
 
     assertThat(renew(30, true)).isTrue();
@@ -85,7 +88,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void aSecondRestoreRenewsTheDoubtForAsLongAsItHasLostAnd35Days() {
+  void aSecondRestorePutsRenewalsInDoubtForItsLostTimeRangePlus35Days() {
     renew(90, false);
 
     restore("60 days");

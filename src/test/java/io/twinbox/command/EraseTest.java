@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Erasure, and that the repairs of a topic leave the rows of others alone. */
 @Tag("slow")
 class EraseTest extends CommandTestBase {
 
@@ -37,7 +36,6 @@ class EraseTest extends CommandTestBase {
         key);
   }
 
-  /** Stores a dead letter with a response, and returns its id. */
   private String store(String consumer, String key) {
     if (key != null) {
       jdbc.update(
@@ -72,7 +70,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void erasedEventsLeaveOnlyTheirIdsAndNeverTakeEffect() {
+  void erasedEventsLeaveOnlyTheirIdsAndAreNeverApplied() {
     String applied = emit(TOPIC, "applied");
     String stored = emit(TOPIC, "stored");
     String inPubSub = emit(TOPIC, "in Pub/Sub");
@@ -129,7 +127,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void theNextMessageOfItsOrderingKeyFollowsAnErasedOne() {
+  void erasingAMessageReleasesTheNextMessageWithTheSameOrderingKey() {
     store("ledger", "first");
     store("ledger", "second");
     jdbc.update("UPDATE transactional_inbox_dead_letter SET due_at = NULL WHERE id = 2");
@@ -155,7 +153,6 @@ class EraseTest extends CommandTestBase {
     assertThat(count("transactional_inbox WHERE idempotency_key IN ('O-1', 'O-2')")).isEqualTo(2);
   }
 
-  /** Publishes an order for consumers whose key is in its payload, and returns the event's id. */
   private String publishOrder(String order) {
     settings.put("twinbox.consume.key", "payload.order");
     String id = put("{\"order\": \"%s\", \"name\": \"Erika\"}".formatted(order)).toString();
@@ -176,7 +173,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void aConsumersOwnKeyErasesItsEventsAndTheCopiesOfOtherConsumers() {
+  void erasingByMessageKeyAlsoErasesTheEventsAndOtherConsumersCopies() {
     String applied = publishOrder("O-1");
     String repeated = publishOrder("O-1");
     String stored = publishOrder("O-2");
@@ -195,7 +192,7 @@ class EraseTest extends CommandTestBase {
 
     assertThat(count("transactional_inbox WHERE consumer = 'ledger'")).isEqualTo(3);
     assertThat(count("inbox_dead")).isZero();
-    // inbox-history leaves these out.
+    // The audit trail must list the erased event ids, because inbox-history uses it to skip them.
     assertThat(
             jdbc.queryForList("SELECT unnest(ids) FROM twinbox_audit WHERE id = 1", String.class))
         .contains(applied, repeated, stored, inPubSub);
@@ -222,7 +219,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void theNextConsumerCanBlockAnEventWhosePayloadTheFirstHasErased() {
+  void aSecondConsumerCanBlockAnEventsDeliveryAfterTheFirstHasErasedItsPayload() {
     String event = publishOrder("O-1");
     jdbc.execute(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders'), ('twinbox.consume.key', 'mail', 'payload.order')");
@@ -273,9 +270,8 @@ class EraseTest extends CommandTestBase {
     assertThat(count("inbox_message WHERE state = 'discarded'")).isZero();
   }
 
-  /** As SECURITY.md says. */
   @Test
-  void onlyADatabaseOfItsOwnKeepsATopicFromTheUsersOfAnother() throws IOException {
+  void onlyASeparateDatabaseHidesATopicsPayloadsFromAnotherTopicsUsers() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     jdbc.execute("CREATE ROLE refunds_consume LOGIN PASSWORD 'r' IN ROLE twinbox_consume");
@@ -293,7 +289,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void anIdThatIsNotFoundIsReportedAndBlocked() {
+  void erasingAnUnknownIdReportsItAndBlocksItsLaterDelivery() {
     assertThat(repair("erase --ids=evt_9")).contains("evt_9 not found; it will have no effect");
 
     assertThat(count("transactional_inbox WHERE idempotency_key = 'evt_9'")).isOne();

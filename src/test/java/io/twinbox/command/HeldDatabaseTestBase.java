@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A database that was restored from a backup of an hour ago, with the rights of maintain. */
+/**
+ * Sets up a database that is on hold because it was restored from an hour-old backup. Commands
+ * connect with the role {@code twinbox_maintain}.
+ */
 abstract class HeldDatabaseTestBase extends CommandTestBase {
 
   @BeforeEach

@@ -57,7 +57,7 @@ class HelpTest {
   }
 
   @Test
-  void aFoldersOperationsAreListedAndWinOverNewerCommands() throws IOException {
+  void customOperationsAreListedAndOverrideNewerBuiltInCommandsOfTheSameName() throws IOException {
     Files.writeString(
         folder.resolve("owed.operation.sql"),
         "-- Adds 19% tax.\n-- @customer  Who\nSELECT :customer");

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Who is charged after inbox-history. It runs as twinbox_maintain, on two databases. */
+/**
+ * Tests which past events cause a call to the payment provider after {@code inbox-history} has
+ * given them to a new consumer. The command runs as {@code twinbox_maintain}, on two databases.
+ */
 @Tag("slow")
 class HistoryCallsTest extends CommandTestBase {
 
@@ -75,7 +78,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
-  void theSecondRunDecidesWhoIsCharged(int charged) {
+  void ifInboxHistoryRunsTwiceTheSecondRunDecidesWhichCallsAreMade(int charged) {
     IntStream.range(0, 20).forEach(n -> put("event " + n));
     dispatch();
     repair(charged == 0 ? TAKE_OVER : "inbox-history");
@@ -97,7 +100,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aRunForAWorkingConsumerLeavesItsBacklogItsCalls() {
+  void inboxHistoryForAnExistingConsumerDoesNotWaiveTheCallsOfItsBacklog() {
     put("old");
     dispatch();
     repair("inbox-history");
@@ -111,7 +114,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void queuedEventsThatTheOldSystemHasChargedAreNotChargedAgain() {
+  void unpublishedEventsThatTheOldSystemHasChargedAreNotChargedAgain() {
     List<UUID> old = IntStream.range(0, 5).mapToObj(n -> put("old " + n)).toList();
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
     jdbc.update("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE seq = 1");
@@ -135,7 +138,8 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 25, 50})
-  void rowsAreDatedByTheirWatermarksHoweverFarProduceHasCome(int produced) throws IOException {
+  void aRowsWatermarkDecidesWhetherItsCallIsMadeEvenIfTheRowIsNotEmittedYet(int produced)
+      throws IOException {
     query(rows("old", produced, LONG_AGO));
     if (produced > 0) {
       produce();
@@ -147,7 +151,7 @@ class HistoryCallsTest extends CommandTestBase {
       dispatch();
     }
 
-    // The rows are older than --from, but were not published before it.
+    // --from refers to the time of publishing, so it must not exclude rows with older watermarks.
     String report = repair(TAKE_OVER + " --from=" + Instant.now().minus(Duration.ofDays(8)));
     assertThat(report).contains(" %d take effect without a call".formatted(produced));
     assertThat(report)
@@ -163,7 +167,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void anEventThatAServiceHasEmittedForARowIsDatedByThatRow() throws IOException {
+  void aRowsWatermarkDecidesWhetherItsCallIsMadeEvenIfAServiceEmittedTheEvent() throws IOException {
     query(rows("old", 1, LONG_AGO));
     jdbc.execute("SELECT outbox_put('orders', 'old 1', '{}', NULL, 'old 1', 'orders-source')");
 
@@ -172,7 +176,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void withoutTheQueryATakeoverIsRefusedWhileRowsMayBeOlder() throws IOException {
+  void theCallsFromOptionNeedsTheQueryFileIfSourceRowsMayBeOlderThanTheCutoff() throws IOException {
     assertThat(refusal(TAKE_OVER)).contains("has no events yet", "query.sql");
 
     put("from a service");
@@ -196,7 +200,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aRowThatHasChangedOrIsGoneCannotBeDated() throws IOException {
+  void theCallsFromOptionIsRejectedIfASourceRowHasChangedOrBeenDeleted() throws IOException {
     query(rows("changed", 1, LONG_AGO), rows("gone", 1, LONG_AGO), rows("twice", 1, LONG_AGO));
     produce();
     dispatch();
@@ -215,7 +219,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void anEventWhoseKeyIsItsMessageIdMustBePublishedFirst() {
+  void anEventKeyedByPubSubMessageIdMustBePublishedBeforeItsCallCanBeWaived() {
     settings.put("twinbox.consume.key", "message-id");
     put("old");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -230,7 +234,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aConsumerThatBeginsAgainTakesOverFromItself() {
+  void aConsumerRebuiltUnderANewNameDoesNotRepeatItsEarlierCalls() {
     put("charged once", "{}", "a");
     dispatch();
     repair(TAKE_OVER);
@@ -248,14 +252,14 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aTimeInTheFutureIsRefused() {
+  void theCallsFromOptionRejectsATimeInTheFuture() {
     put("old");
     assertThat(refusal("inbox-history --calls-from=" + Instant.now().plusSeconds(600)))
         .contains("Stop the old system first");
   }
 
   @Test
-  void theFirstEventOfAKeyDecidesAndAnEventWithoutOneIsReported() {
+  void theFirstEventWithAMessageKeyDecidesTheCallAndAnEventWithoutAKeyIsReported() {
     settings.put("twinbox.consume.key", "payload.invoice");
     put("{\"invoice\": 1}");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -275,7 +279,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aMessageFromPubSubOrWithAnAttemptKeepsItsCall() {
+  void inboxHistoryDoesNotWaiveTheCallOfAMessageThatWasDeliveredOrAttempted() {
     List.of("held back", "attempted", "called", "untouched").forEach(this::put);
     dispatch();
     repair(TAKE_OVER);
@@ -293,7 +297,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aWaiverWithoutAMessageChangesNoOtherReport() {
+  void waivingTheCallOfAnUndeliveredEventDoesNotChangeTheOutputOfOtherCommands() {
     UUID id = put("old");
     settings.remove("twinbox.reconcile.inbox.url");
     repair("inbox-history --calls-from=" + Instant.now());
@@ -369,7 +373,7 @@ class HistoryCallsTest extends CommandTestBase {
     stop(dispatch);
   }
 
-  /** Runs consume until this many events have taken effect. Returns the payloads it has charged. */
+  /** Consumes until the given number of events is applied, and returns the provider's requests. */
   private List<String> consume(int events, String... more) {
     List<String> all = new ArrayList<>(List.of(more));
     all.addAll(List.of("provider.url=" + provider.url(), "spring.datasource.url=" + inboxUrl));

@@ -25,7 +25,7 @@ class HistoryCommandTest extends CommandTestBase {
     settings.put("twinbox.consumer", "ledger");
   }
 
-  /** Puts an event into the outbox under the id that produce would give it. */
+  /** Emits an event with the id that the topic's query would give it, and returns the id. */
   private UUID emit(String key, String payload, String orderingKey) {
     return jdbc.queryForObject(
         "SELECT outbox_put(?, ?, '{}', ?, ?, 'rows')",
@@ -53,7 +53,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theHistoryComesFirstAndItsCallsAreMadeOnlyAsAsked() throws IOException {
+  void pastEventsAreAppliedBeforeNewOnesAndMakeCallsOnlyFromTheGivenTimeOn() throws IOException {
     jdbc.execute("ALTER TABLE effect ADD n serial");
     topicFile(
         "post.sql",
@@ -97,7 +97,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void whatRetentionHasDeletedComesFromTheQueryOfTheTopicAbove() throws IOException {
+  void payloadsThatRetentionHasDeletedAreReadAgainWithTheTopicsQuery() throws IOException {
     List.of("a1", "a2", "erased", "changed", "a3").forEach(key -> emit(key, key, "a"));
     publishAll();
     repair("erase --ids=" + emit("erased", "erased", "a"));
@@ -146,7 +146,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aBatchDoesNotReadThoseBeforeIt() {
+  void storingABatchOfPastEventsDoesNotScanTheEarlierBatches() {
     jdbc.execute(
         """
         DO $$
@@ -170,7 +170,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aHistoryWithGapsIsStoredOnlyIfThatIsAskedFor() throws IOException {
+  void aHistoryWithMissingEventsIsStoredOnlyWithTheIncompleteOption() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
@@ -192,7 +192,7 @@ class HistoryCommandTest extends CommandTestBase {
     assertThat(stored(jdbc)).isEmpty();
 
     assertThat(repair("inbox-history --incomplete")).contains("1 stored");
-    // Without ordering keys, nothing can come too late.
+    // These events have no ordering keys, so a second run cannot reorder them and is allowed.
     assertThat(repair("inbox-history --incomplete")).contains("0 stored");
     assertThat(stored(jdbc)).containsExactly("kept");
   }

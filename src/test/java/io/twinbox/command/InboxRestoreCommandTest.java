@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Which messages {@code inbox-restore} stores, and how. {@link RestoreTest} applies them. */
+/** Tests which messages {@code inbox-restore} stores. {@link RestoreTest} also applies them. */
 @Tag("slow")
 class InboxRestoreCommandTest extends CommandTestBase {
 
@@ -67,7 +67,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void storesWhatWasLostInTheOrderOfTheOutbox(boolean sameDatabase) throws IOException {
+  void lostMessagesAreStoredInTheOrderOfTheOutbox(boolean sameDatabase) throws IOException {
     if (!sameDatabase) {
       String url = createDatabase();
       inbox = new JdbcTemplate(dataSource(url));
@@ -150,7 +150,8 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void anEventThatReturnedToARestoredOutboxMayBeAsOldAsTheBackup() throws IOException {
+  void anEventEmittedAgainIntoARestoredOutboxIsTreatedAsPossiblyChargedAlready()
+      throws IOException {
     topicFile("call.camel.yaml", "");
     put("emitted again");
 
@@ -159,7 +160,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aRepublishedEventSaysSinceWhenItsCallMayHaveBeenMade() {
+  void aRepublishedEventCarriesItsCreationTimeOnlyIfItWasPublishedBefore() {
     String published = published("published", null, 0);
     jdbc.execute("UPDATE pubsub_outbox SET created_at = '2026-01-01 10:00:00.5+01'");
     String discarded = put("never published").toString();
@@ -214,7 +215,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theDatabaseFromBeforeTheRestoreIsRecognized() {
+  void runningOnTheOldDatabaseInsteadOfTheRestoredOneIsDetected() {
     applied(published("applied after the backup", null, 30));
     jdbc.execute("UPDATE transactional_inbox SET created_at = now() - interval '30 hours'");
     String command = RESTORE + " --stopped=" + hoursAgo(10) + " --reason=INC-7 --yes";
@@ -254,7 +255,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {"twinbox.consumer=mail", "TWINBOX_CONSUMER=mail", "\uFEFFtwinbox.consumer=mail"})
-  void warnsInTheFolderOfAnotherConsumer(String setting) throws IOException {
+  void theCommandWarnsIfItRunsInAnotherConsumersFolder(String setting) throws IOException {
     topicFile("topic.properties", setting);
 
     repair(RESTORE + " --stopped=" + hoursAgo(1));
@@ -263,8 +264,9 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aSelectedConsumersCallsAreInDoubtEvenInAPodThatMakesNone() {
-    // Only a variable names this pod's consumer, so its files could be anybody's.
+  void callsOfTheSelectedConsumerArePutInDoubtEvenIfTheLocalFolderHasNoCallRoute() {
+    // The consumer is not named in topic.properties, so the command cannot tell which consumer the
+    // folder belongs to, and must ask the database whether `ledger` makes calls.
     settings.put("twinbox.consumer", "mail");
     jdbc.execute(
         """

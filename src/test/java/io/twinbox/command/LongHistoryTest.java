@@ -20,8 +20,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * Counts the pages that today's work touches. {@code -Devents} sets the length of the shorter
- * history.
+ * Counts the database pages that commands read for today's events as old events accumulate. {@code
+ * -Devents} sets the number of old events in the smaller of the two measurements.
  */
 @Tag("slow")
 class LongHistoryTest extends CommandTestBase {
@@ -39,7 +39,7 @@ class LongHistoryTest extends CommandTestBase {
     few.forEach((work, pages) -> assertThat(many.get(work)).as(work).isBetween(1L, pages * 3 / 2));
   }
 
-  /** Today has 10,000 events. A tenth of the old events still have their payloads. */
+  /** Creates 10,000 events of today and the old events, a tenth of which still have payloads. */
   private void createHistory(int old) {
     jdbc.execute(
         """
@@ -100,7 +100,7 @@ class LongHistoryTest extends CommandTestBase {
     try (Connection session = dataSource(databaseUrl).getConnection()) {
       session.setAutoCommit(false);
       JdbcOperations database = Databases.jdbc(session).getJdbcOperations();
-      // The pages of parallel workers would not be counted.
+      // Turn off parallel workers, because the pages that they read would not be counted.
       database.execute("SET max_parallel_workers_per_gather = 0; SET jit = off");
       work.accept(session);
       return database.queryForObject(

@@ -33,7 +33,7 @@ class PauseTest extends CommandTestBase {
     settings.put("twinbox.consumer", "ledger");
   }
 
-  /** A process that reads the pause only when the test says so. */
+  /** Simulates a process, which reads the pause state only when the test calls refresh(). */
   private Pause process() {
     Pause process = new Pause(JdbcClient.create(jdbc), "consume", "ledger", clock::get);
     process.refresh();
@@ -45,7 +45,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessConfirmsOnlyWhenItsWorkHasEndedAndOnlyThatPause() {
+  void aProcessConfirmsAPauseOnlyAfterItsWorkEndsAndMustConfirmEachNewPause() {
     Pause process = process();
     assertThat(process.tryBegin()).isTrue();
     repair("pause");
@@ -69,7 +69,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessThatCannotReadThePauseBeginsNothingAndCountsAsEndedAfterAMinute()
+  void aProcessThatCannotReadThePauseStateStartsNoWorkAndCountsAsStoppedAfterAMinute()
       throws IOException {
     Pause process = process();
     clock.addAndGet(Duration.ofSeconds(15).toNanos());
@@ -86,7 +86,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void waitingSaysThatOldProcessesIgnoreThePause() throws IOException {
+  void thePauseCommandWarnsThatProcessesOfOldVersionsIgnoreThePause() throws IOException {
     jdbc.execute("INSERT INTO transactional_inbox_consumer VALUES ('ledger', 's')");
     jdbc.update(
         SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null, 7);
@@ -106,7 +106,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void maintainMayPauseEachPartAndTheAuditTrailNamesIt() throws IOException {
+  void theMaintainRoleMayPauseConsumeDispatchAndProduceAndEachPauseIsAudited() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
@@ -145,7 +145,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void resumeWaitsForAHistoryThatIsBeingStored() throws Exception {
+  void resumeWaitsUntilInboxHistoryHasCommitted() throws Exception {
     repair("pause");
     try (Connection history = dataSource(databaseUrl).getConnection()) {
       InboxCopy.inTransaction(history)
@@ -181,7 +181,7 @@ class PauseTest extends CommandTestBase {
       routes.stopRoute(route);
       routes.startRoute(route);
     }
-    // A message that reaches a subscriber as it stops would wait for a minute.
+    // Expire the leases, or a message sent to the stopping subscriber would wait for a minute.
     pubSub.expireLeases();
 
     repair("pause --wait");
@@ -195,7 +195,8 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> backlog() == 0);
     assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))
         .containsExactly("old", "new");
-    // A process keeps its row if a last poll is still running, or if its last read is overdue.
+    // Pause and refresh before stopping: a process does not delete its row in twinbox_process if a
+    // poll is still running, or if it has not read the pause state recently.
     repair("pause --wait");
     pod.getBean("consumePause", Pause.class).refresh();
     stop(pod);
@@ -217,7 +218,7 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> published().size() >= 2);
   }
 
-  /** Pub/Sub moves a message to its dead-letter topic after 100 deliveries. */
+  /** A pause must not cause redeliveries, because Pub/Sub dead-letters a message after 100. */
   @Test
   @Tag("long")
   void aPausedConsumerKeepsItsLeasesSoNoMessageIsDeliveredAgain() {
@@ -227,7 +228,7 @@ class PauseTest extends CommandTestBase {
     IntStream.range(0, 50).forEach(i -> put("event " + i, "{}", "key " + i % 5));
     eventually().until(() -> pubSub.stats().deliveries() >= 50);
 
-    // Once on receipt, and then shortly before each lease would end.
+    // Wait for four lease extensions per message: one on receipt, and one before each expiry.
     eventually().until(() -> pubSub.stats().extendedLeases() >= 4 * 50);
     assertThat(effects()).isEmpty();
     repair("resume");
@@ -235,7 +236,7 @@ class PauseTest extends CommandTestBase {
     assertThat(pubSub.stats().deliveries()).isEqualTo(50);
   }
 
-  /** Waits until the process has read the pause again. Its routes poll many times meanwhile. */
+  /** Waits for the process's next heartbeat, which gives its routes time to poll many times. */
   private void awaitReport(String part) {
     jdbc.update("DELETE FROM twinbox_process WHERE part = ?", part);
     eventually().until(() -> count("twinbox_process WHERE part = '%s'".formatted(part)) == 1);

@@ -13,14 +13,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** A pair whose sides are both in PostgreSQL. Two payouts were booked, and one was paid. */
+/**
+ * Tests {@code reconcile} with two totals queries that both run in PostgreSQL. Each test starts
+ * with two booked payouts, of which only one was paid.
+ */
 @Tag("slow")
 class PostgresPairTest extends CommandTestBase {
 
   @BeforeEach
   void bookTwoPayoutsWithOneKey() throws IOException {
     settings.put("twinbox.consumer", "payer");
-    // Nothing listens there, and nothing may ask.
+    // These tests must not use BigQuery, so point its client at a closed port.
     settings.put("bigquery.emulator.host", "127.0.0.1:1");
     topicFile("handle.camel.yaml", "");
     topicFile("topic.properties", "topic.name=orders\ntwinbox.consumer=payer\n");
@@ -52,7 +55,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void aPayoutThatWasBookedButNotPaidIsADifference() throws IOException {
+  void reconcileReportsAPayoutThatWasBookedButNotPaid() throws IOException {
     assertThat(reconcile()).as("%s %s", out, err).isOne();
 
     assertThat(out.toString())
@@ -77,7 +80,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void anEventOnItsWayToAnyConsumerIsNoDifference() throws IOException {
+  void anEventInFlightToAnyConsumerMakesTheResultNotFinalInsteadOfDifferent() throws IOException {
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'upstream', 'sales')");
     jdbc.execute("SELECT outbox_put('sales', 'on its way')");
     assertThat(reconcile()).as("%s", out).isEqualTo(4);
@@ -88,7 +91,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void noAmountIsListedForBookingWhileTheDatabaseIsHeld() throws IOException {
+  void theCsvListsNoDifferencesWhileTheDatabaseIsOnHoldAfterARestore() throws IOException {
     Path csv = topicDir.resolve("differences.csv");
     jdbc.execute("SELECT twinbox_check_database(NULL, NULL, 'lost work')");
 
@@ -98,7 +101,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void withTwoDatabasesAHandlersEventsAreFoundInTheConsumersOwn() {
+  void withTwoDatabasesEventsThatAHandlerEmittedAreFoundInTheConsumersDatabase() {
     settings.put("spring.datasource.url", createDatabase());
     settings.put("twinbox.reconcile.inbox.url", databaseUrl);
     settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
@@ -112,7 +115,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void anOverdueEventIsNoDifferenceBeforeOrAfterItIsMoved() {
+  void anOverdueScheduledEventIsNotReportedAsADifferenceBeforeOrAfterItIsEmitted() {
     jdbc.execute(
 """
 SELECT outbox_schedule('orders', 'x', event_key => 'x', due_at => now() - interval '3 days');
@@ -126,7 +129,8 @@ UPDATE booked SET at = now() - interval '3 days' WHERE amount = 314.99
   }
 
   @Test
-  void anEventWaitsForAPausedConsumerAsLongAsItsSubscriptionKeepsIt() throws IOException {
+  void anEventForAPausedConsumerCountsAsLostOnlyAfterTheSubscriptionsRetention()
+      throws IOException {
     jdbc.execute(
 """
 DELETE FROM transactional_inbox;
@@ -143,7 +147,7 @@ SELECT twinbox_pause('consume', 'payer', 'INC-7')
   }
 
   @Test
-  void aPairHasOnlyOneStatementThatSaysHowItShouldBe() throws IOException {
+  void reconcileFailsIfExpectedTotalsAreDefinedForBothBigQueryAndPostgres() throws IOException {
     topicFile("payouts.totals.bigquery.sql", "SELECT 1 AS total");
 
     assertThat(reconcile()).isOne();
@@ -152,7 +156,7 @@ SELECT twinbox_pause('consume', 'payer', 'INC-7')
   }
 
   @Test
-  void aRunThatComparesNothingBecauseOfAnErrorLeavesTheFileAsItWas() throws IOException {
+  void aFailedReconcileDoesNotOverwriteTheCsvFile() throws IOException {
     Path csv = topicDir.resolve("differences.csv");
     topicFile("differences.csv", "earlier");
     pair("WHERE no_such_column");

@@ -34,7 +34,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
 import org.springframework.util.StringUtils;
 
-/** The recipes for calls, against a service that checks tokens, signatures and rates by itself. */
+/** Runs the manual's example calls against a mock that checks tokens, signatures and rates. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class RealServicesTest extends CommandTestBase {
@@ -84,8 +84,8 @@ class RealServicesTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aRepeatHasTheSameKeyAndBodyButFreshCredentials(boolean parses, CapturedOutput log)
-      throws IOException {
+  void aRetriedRequestHasTheSameIdempotencyKeyAndBodyButFreshCredentials(
+      boolean parses, CapturedOutput log) throws IOException {
     topicFile("sign.sql", Manual.block(PAGE, "Sign a webhook", "sql"));
     List<String> steps =
         new ArrayList<>(Manual.block(PAGE, "Sign a webhook", "yaml").lines().toList());
@@ -121,7 +121,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aFilterOnAnOutputHeaderChargesNobody() throws IOException {
+  void aCallRouteThatFiltersOnAnSqlOutputHeaderFailsBeforeSendingARequest() throws IOException {
     route(
         "call",
         """
@@ -199,7 +199,8 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aFinalStatusEndsTheAttemptsAndLeavesAnUnknownOutcomeUnknown() throws IOException {
+  void aStatusCodeDeclaredFinalStopsRetriesButDoesNotResolveAnEarlierUnknownOutcome()
+      throws IOException {
     route("call", SEND.formatted("?finalStatusCodes=422"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
     service.answerWith(
@@ -220,7 +221,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aRefusalWithStatus200IsNotBookedAndCanBeSentAgain() throws IOException {
+  void anErrorBodyWithStatus200FailsTheMessageAndTheRequestCanBeResent() throws IOException {
     route("call", SEND.formatted(""));
     route(
         "handle",
@@ -238,7 +239,7 @@ class RealServicesTest extends CommandTestBase {
     assertThat(service.requests()).hasSize(2);
   }
 
-  /** A stalled machine causes a few 429s, so PaceTest has the exact rule. */
+  /** Tolerates the few 429s that a stalled machine causes. PaceTest checks the exact rate. */
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "1, 10"})
   void threePodsShareARateLimit(int requestsPerCall, int messagesPerCall) throws IOException {

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What people see of the results of reconcile. */
 class ReconcileResultsTest extends CommandTestBase {
 
   @BeforeEach
@@ -19,7 +18,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aDifferenceStandsUntilARunThatCoversItBalancesOrItIsAccepted() throws IOException {
+  void aDifferenceStaysOpenUntilItsTimeRangeBalancesOrAnOperatorAcceptsIt() throws IOException {
     record("balanced", true, 1, 20);
     assertThat(amounts("state", "health", "detail"))
         .containsExactly(
@@ -54,7 +53,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void theUpgradeLeavesClosedWhatANightlyRunOfTheLastVersionHasClosed() throws IOException {
+  void theMigrationDoesNotReopenDifferencesThatAnEarlierNightlyRunClosed() throws IOException {
     record("different", false, 1, 5);
     record("balanced", true, 10, 20);
     record("different", false, 2, 6);
@@ -81,7 +80,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aNightlyRunIsOverdueTwoNightsAfterOptingInOrAfterItLastBalanced() throws IOException {
+  void aNightlyRunIsOverdueTwoNightsAfterItWasEnabledOrLastBalanced() throws IOException {
     expect("{revenue}", false);
     age(100);
     assertThat(metric("reconcile", "unconfirmed_seconds")).containsExactly("null");
@@ -107,7 +106,8 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aRemovedPairIsForgottenButOptingInWithoutAnyPairIsNot() throws IOException {
+  void removedTotalsLeaveTheMetricsButANightlyRunWithoutAnyTotalsBecomesOverdue()
+      throws IOException {
     record("different", true, 1, 20);
 
     expect("{}", false);
@@ -120,7 +120,7 @@ class ReconcileResultsTest extends CommandTestBase {
 
   @Test
   @Tag("slow")
-  void theTopicSeesThePairsThatItsConsumersMaintainHasFound() throws IOException {
+  void aTopicsReconcileStatusListsTheTotalsOfItsConsumers() throws IOException {
     topicFile(
         "revenue.totals.bigquery.sql",
         "SELECT 1 AS total FROM shop.orders WHERE t >= @since AND t < @until");
@@ -135,7 +135,7 @@ class ReconcileResultsTest extends CommandTestBase {
     assertThat(rows("reconcile-status")).isEmpty();
   }
 
-  /** Records a run over these days of January. */
+  /** Records a result of reconcile. {@code since} and {@code until} are days of January 2026. */
   private void record(String result, boolean scheduled, int since, int until) {
     boolean differs = result.equals("different");
     jdbc.queryForList(

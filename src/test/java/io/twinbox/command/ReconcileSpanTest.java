@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where a span begins. A row of three days ago has been booked. */
+/** Tests where reconcile's time range begins. Each test starts with a row booked 3 days ago. */
 @Tag("slow")
 class ReconcileSpanTest extends TotalsTestBase {
 
@@ -33,7 +33,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void rowsThatWereSentUnderAnEarlierNameAreNotMissing() throws IOException {
+  void rowsEmittedUnderAnEarlierSourceNameAreNotReportedAsMissing() throws IOException {
     readFrom("usage", daysAgo(100));
     readFrom("renamed", daysAgo(2));
 
@@ -45,7 +45,8 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void theRowsOfAnOldSystemAreComparedOnlyOnRequestAndNeverBackfilled() throws IOException {
+  void rowsFromBeforeTheTopicsStartAreComparedOnlyOnRequestAndNoBackfillIsSuggested()
+      throws IOException {
     readFrom("usage", daysAgo(5));
     row("old", "EUR", "90", null, now.minusSeconds(5 * 86_400 + 1).toString());
 
@@ -63,7 +64,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void aTopicThatStartsTomorrowHasNoVerdict() throws IOException {
+  void aTopicThatStartsTomorrowHasNoFinalResult() throws IOException {
     readFrom("usage", daysAgo(-1));
     put("from a service");
 
@@ -71,7 +72,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void theAmountOfARowThatABackfillWouldSendIsNotListed() throws IOException {
+  void theCsvOmitsADifferenceThatABackfillCouldStillResolve() throws IOException {
     readFrom("usage", daysAgo(5));
     row("missed", "EUR", "1", null, daysAgo(4));
     Path consumer = Files.createDirectory(topicDir.resolve("ledger"));
@@ -96,7 +97,7 @@ class ReconcileSpanTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aConsumerIsComparedFromWhereItBegan(boolean beganBeforeTheUpgrade) {
+  void theDefaultTimeRangeBeginsWhenTheConsumerFirstStarted(boolean beganBeforeTheUpgrade) {
     runConsumerSince(beganBeforeTheUpgrade ? null : daysAgo(4));
     row("earlier", "EUR", "90", null, daysAgo(6));
     published("earlier", daysAgo(6), false);
@@ -109,7 +110,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void aConsumerThatHasGotThePastIsComparedWithIt() {
+  void theTimeRangeIncludesPastEventsThatANewConsumerHasApplied() {
     runConsumerSince(daysAgo(4));
     row("history", "EUR", "100", "10", daysAgo(20));
     published("history", daysAgo(20), true);

@@ -18,10 +18,9 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The manual names the commands, metrics, settings, alerts and log messages that exist. */
 class ReferenceTest {
 
-  /** They look like settings, but are files, attributes of a span, and variables of a CI job. */
+  /** Names that look like settings, but are files, tracing attributes or variables of a CI job. */
   private static final List<String> NO_SETTINGS =
       List.of(
           "twinbox.jar",
@@ -79,8 +78,8 @@ class ReferenceTest {
     String manual =
         (readAll("docs", ".md") + read("README.md") + read("SECURITY.md"))
             .replace(section("docs/upgrade-from-early-versions.md", "From 0.1.0"), "");
-    // Neither a package (io.twinbox.call), a path (k8s/twinbox.json) nor a label
-    // (twinbox.io/topic).
+    // Match the names of settings, but not packages (io.twinbox.call), paths (k8s/twinbox.json) or
+    // labels (twinbox.io/topic).
     String setting = "(?<![\\w./-])(twinbox(?:\\.[a-z_-]++)++(?!/)|TWINBOX_[A-Z_]+)";
     assertThat(find(setting, manual)).isNotEmpty().isSubsetOf(known);
   }

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A command reaches the consumer or topic that it is meant for, or says that it has not. */
 @Tag("slow")
 class RepairTargetTest extends CommandTestBase {
 
@@ -27,7 +26,6 @@ class RepairTargetTest extends CommandTestBase {
     put("an event");
   }
 
-  /** Gives the consumer a database of its own, with the variables of restore.md. */
   private JdbcTemplate ownDatabase() {
     String url = createDatabase();
     settings.put(INBOX_URL, url);
@@ -46,7 +44,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void aConsumerIsPausedInItsOwnDatabaseAndDispatchInTheOutboxs() throws IOException {
+  void aConsumerIsPausedInItsOwnDatabaseAndDispatchInTheOutboxDatabase() throws IOException {
     JdbcTemplate inbox = ownDatabase();
     inbox.execute(
         "INSERT INTO twinbox_process (id, part, name, process) VALUES (gen_random_uuid(), 'consume', 'ledger', 'pod')");
@@ -61,7 +59,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void whatFailuresListsInTwoDatabasesIsRepairedAndFollowedInTheRightOne() throws IOException {
+  void withTwoDatabasesEachFailureIsRepairedInTheDatabaseThatContainsIt() throws IOException {
     deadLetter(ownDatabase(), "ledger");
     jdbc.execute("UPDATE pubsub_outbox_queue SET attempts = 20, due_at = 'infinity'");
     List<String> groups = rows("failures", "group");
@@ -103,7 +101,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void aTopicWithoutAConsumerErasesInTheOutbox() {
+  void withoutAConsumerEraseUsesTheOutboxDatabase() {
     ownDatabase();
     settings.remove("twinbox.consumer");
 
@@ -141,7 +139,7 @@ class RepairTargetTest extends CommandTestBase {
     deadLetter(jdbc, "ledger");
     String group = rows("failures", "group").get(0);
     repair("inbox-replay --ids=" + group);
-    // As consume does after a replay.
+    // Simulate the consumer applying the replayed message.
     jdbc.execute(
         "DELETE FROM transactional_inbox_dead_letter; INSERT INTO transactional_inbox VALUES ('ledger', 'E1')");
     String event = put("discarded").toString();
@@ -160,7 +158,8 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void theGroupOfAnotherConsumerIsRepairedAsFailuresSays() throws IOException {
+  void replayingAnotherConsumersFailuresIsRejectedWithAdviceToSelectThatConsumer()
+      throws IOException {
     deadLetter(jdbc, "ledger");
     deadLetter(jdbc, "mail");
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders')");
@@ -170,7 +169,7 @@ class RepairTargetTest extends CommandTestBase {
     assertThat(commit(replay)).isOne();
     assertThat(err.toString()).contains("use --consumer=mail");
 
-    // As in the topic's folder, or the project's.
+    // Select no consumer, as when the command runs in a topic's or the project's folder.
     settings.put("twinbox.consumer", "");
     assertThat(repair(replay)).endsWith("1\n");
     assertThat(commit("inbox-replay")).as("without ids, it needs a consumer").isOne();
@@ -178,7 +177,7 @@ class RepairTargetTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theRepairThatReconcilePrintsForAFolderWorksWhereItWasPrinted(boolean twoDatabases)
+  void theRepairCommandThatReconcilePrintsWorksFromTheSameDirectory(boolean twoDatabases)
       throws IOException {
     JdbcTemplate inbox = twoDatabases ? ownDatabase() : jdbc;
     deadLetter(inbox, "ledger");
@@ -198,7 +197,7 @@ class RepairTargetTest extends CommandTestBase {
     String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=1";
     assertThat(out.toString()).contains(" java -jar twinbox.jar %s\n".formatted(command));
 
-    // Outside the project, the name would not lead to the folder's settings.
+    // Outside the project, --consumer cannot find the folder, so reconcile must print its path.
     settings.put("twinbox.topic-dir", topicDir.getRoot().toString());
     run("reconcile", folder.toString());
     assertThat(out.toString())

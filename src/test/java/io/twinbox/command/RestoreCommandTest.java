@@ -14,11 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code restore} decides, and what it leaves to the operator. */
 class RestoreCommandTest extends HeldDatabaseTestBase {
 
   @Test
-  void aHoldShowsEverywhereAndOnlyACommittedRestoreEndsIt() throws IOException {
+  void allReportsShowThatTheDatabaseIsOnHoldUntilTheRestoreCommandCommits() throws IOException {
     emit("lost");
 
     assertThat(run("restore")).as("%s", err).isZero();
@@ -54,7 +53,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
           unknown, in doubt              | 502, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made
           unknown, in doubt, partly done | An earlier request has succeeded. The service answered 502
           """)
-  void anErrorInTheBackupDoesNotKeepTheHoldFromEnding(String state, String error) {
+  void restoreSucceedsIfTheBackupContainsADeadLetterWithAFailedCall(String state, String error) {
     jdbc.execute(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('charges', 'k')");
     jdbc.update(
@@ -63,7 +62,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
         """,
         error);
-    // This skips the call that is partly done.
+    // call_repeat skips a call if one of its requests has succeeded, as in the second test case.
     jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
 
     assertThat(repair("restore")).contains("The hold has ended");
@@ -87,7 +86,8 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aConsumerThatCannotBeJudgedIsPausedWithItsCommand() throws IOException {
+  void aConsumerWhoseLostEventsCannotBeDeterminedIsPausedAndItsRepairCommandIsShown()
+      throws IOException {
     consumer("filtered", TOPIC);
     consumer("elsewhere", "other");
     String old = emit("old");
@@ -110,7 +110,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     assertThat(jdbc.queryForList("SELECT consumer FROM inbox_message", String.class))
         .containsExactly("charges");
 
-    // Its command works in the pod of another topic's consumer.
+    // The suggested inbox-restore command must also work in a pod configured for another topic.
     String printed =
         jdbc.queryForObject(
             "SELECT substring(reason FROM 'inbox-restore .*? --restored') FROM twinbox_pause WHERE name = 'filtered'",
@@ -121,7 +121,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aConsumerFromAfterTheBackupIsPausedIfOnlyItsMaintainRuns() throws IOException {
+  void aConsumerAddedAfterTheBackupIsPausedEvenIfOnlyItsMaintainProcessHasRun() throws IOException {
     jdbc.execute(
         "INSERT INTO twinbox_retention VALUES ('orders', 'new', '30 days'), ('orders', '', '30 days')");
     emit("lost");
@@ -132,7 +132,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void failuresShowsAConsumerWhoseTopicTheDatabaseHasForgotten() throws IOException {
+  void theFailuresCommandShowsAConsumerWhoseTopicIsNotRecordedInTheDatabase() throws IOException {
     emit("lost");
     repair("restore");
     jdbc.execute(
@@ -143,7 +143,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void inboxRestoreKeepsTheHoldIfItCannotReachTheOutbox() {
+  void theDatabaseStaysOnHoldIfInboxRestoreCannotReachTheOutbox() {
     String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
 
     assertThat(commit(command)).isOne();
@@ -153,7 +153,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theCommandsForAConsumerInTheOutboxsDatabaseLeaveOutTheOtherOne() {
+  void printedCommandsUnsetTheInboxUrlForAConsumerInTheOutboxDatabase() {
     emit("lost");
     settings.put("twinbox.reconcile.inbox.url", createDatabase());
     settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
@@ -175,7 +175,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aHistoryThatIsRepeatedAfterARestoreKeepsTheDoubtOfLaterEvents() {
+  void inboxHistoryAfterARestoreKeepsReemittedEventsInDoubt() {
     repair("restore");
     jdbc.execute(
         """
@@ -195,7 +195,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theHoldStaysUntilEachQueryHasRunAgain() {
+  void theDatabaseStaysOnHoldUntilEachSourceQueryHasRunAgain() {
     String run =
         """
         INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, started_at, finished_at)
@@ -217,7 +217,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void nothingLostIsRefusedIfAProcessKnowsBetter() {
+  void theNothingLostOptionIsRejectedIfAProcessHasDetectedLostData() {
     emit("waiting");
     repair("restore --nothing-lost");
     assertThat(count("twinbox_hold") + count("inbox_message") + count("twinbox_restore")).isZero();
@@ -229,7 +229,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aRestoreThatNobodyHasNoticedNeedsTheTimeOfItsBackup() {
+  void anUndetectedRestoreNeedsTheBackupTimeAsAnOption() {
     jdbc.execute("DELETE FROM twinbox_database");
     emit("lost");
     String backup = "--backup=" + Instant.now().minusSeconds(48 * 3600);
@@ -243,7 +243,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void inboxRestoreEndsTheHoldOfItsConsumerAndTheLastOneThatOfDispatch() {
+  void inboxRestoreReleasesOneConsumerAndDispatchResumesAfterTheLastConsumer() {
     consumer("ledger", TOPIC);
     emit("lost");
     String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
@@ -258,7 +258,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aReplayReleasesOnlyCallsWhoseKeyIsUnchangedAndRemembered() {
+  void aReplayRepeatsACallInDoubtOnlyIfItsIdempotencyKeyIsUnchangedAndNotExpired() {
     emit("with a key");
     put("without a key");
     repair("restore");
@@ -285,7 +285,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void everyPodShowsWhatIsInDoubtInAnyTopic() throws IOException {
+  void callsInDoubtAreListedEvenInThePodOfAnotherTopic() throws IOException {
     emit("a");
     emit("b");
     repair("restore");
@@ -302,7 +302,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void itsOutputPromisesNothingThatIsNotSo() throws IOException {
+  void theOutputNamesConsumersThatStayPausedAndSuggestsOnlyRepairsThatWork() throws IOException {
     String key = emit("lost");
     consumer("mail", "mails");
     jdbc.execute(
@@ -322,7 +322,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void itLooksBackAsFarAsTheSubscriptionKeepsMessages() {
+  void restoreLooksForLostEventsAsFarBackAsTheSubscriptionsRetention() {
     createTopicAndSubscription();
     jdbc.update("UPDATE transactional_inbox_consumer SET subscription = ?", SUBSCRIPTION_PATH);
     emit("waiting");
@@ -341,7 +341,7 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
   }
 
   @Test
-  void whatServicesEmitWhileRestoreRunsIsInDoubt() throws Exception {
+  void eventsEmittedWhileRestoreRunsAreMarkedAsInDoubt() throws Exception {
     createTopicAndSubscription();
     emit("before");
     try (Connection blocker = jdbc.getDataSource().getConnection();
@@ -366,7 +366,7 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
     }
     emit("after");
 
-    // A dispatch of 0.7.0 sends only what is in the table.
+    // outbox_doubt must be stored in the rows, because version 0.7.0 does not add it on publishing.
     assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' IS NOT NULL")).isEqualTo(2);
     start("dispatch");
     eventually().until(() -> count("pubsub_outbox_queue") == 0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Takes the steps of docs/restore.md while the pods keep running. */
+/** Follows the procedure in docs/restore.md while the pods keep running. */
 @Tag("slow")
 class RestoreTest extends RestoreTestBase {
 
@@ -45,7 +45,7 @@ class RestoreTest extends RestoreTestBase {
       repair("call-settle --others=make " + exportCharges());
       assertOnceAndInOrder(4);
 
-      // The mails have new ids, so the operator finds them by their content.
+      // The mail events got new ids after the restore, so match the sent mails by their content.
       eventually().until(() -> count("inbox_dead") == 15);
       settings.put("twinbox.consumer", "mail");
       assertThat(commit("call-settle --others=make " + export(Stream.empty()))).isOne();
@@ -60,7 +60,7 @@ class RestoreTest extends RestoreTestBase {
       eventually().until(() -> count("transactional_inbox") == 40);
       assertThat(mails).containsExactlyInAnyOrderElementsOf(applied());
 
-      // What comes later is not in doubt.
+      // Events emitted after the restore are not in doubt, so their mails need no operator.
       emitAndApply(5);
       eventually().until(() -> mails.size() == 25);
     }
@@ -97,7 +97,7 @@ class RestoreTest extends RestoreTestBase {
   }
 
   @Test
-  void anEventWithoutAKeyIsNeitherChargedNorBookedUnderBothIds() throws Exception {
+  void anEventEmittedAgainWithANewIdAfterARestoreIsNotChargedTwice() throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1);
     backUp(databaseUrl);
@@ -112,7 +112,8 @@ class RestoreTest extends RestoreTestBase {
         .until(
             () -> count("inbox_dead") == 2 && backlog() == 0 && count("pubsub_outbox_queue") == 0);
 
-    // Neither the delivery under the new id, nor a replay, nor the service's records make the call.
+    // The event was charged under its old id, so delivering, replaying or settling it under its new
+    // id must not charge it again.
     repair("inbox-replay --ids=" + newId);
     eventually().until(() -> count("inbox_dead WHERE NOT replay") == 2);
     assertThat(commit("call-settle --others=make " + exportCharges())).isOne();
@@ -124,8 +125,8 @@ class RestoreTest extends RestoreTestBase {
   }
 
   @Test
-  void aConsumersOwnDatabaseGetsItsEventsFromTheOutbox() throws Exception {
-    // The pod records this suffix, so call-settle needs no --suffix.
+  void aRestoredConsumerDatabaseRecoversItsLostEventsFromTheOutbox() throws Exception {
+    // The consumer records its idempotency key suffix /charge, so call-settle needs no --suffix.
     topicFile(
         "call.camel.yaml",
         """
@@ -156,8 +157,8 @@ class RestoreTest extends RestoreTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aHistorySinceTheBackupIsNotChargedAndLosesNoPayment(boolean repeatsHistory)
-      throws Exception {
+  void restoringAConsumerAddedAfterTheBackupChargesNoPastEventAndLosesNoPayment(
+      boolean repeatsHistory) throws Exception {
     inboxUrl = databaseUrl;
     inbox = jdbc;
     jdbc.execute("ALTER TABLE effect ADD n serial, ADD response text");
@@ -165,7 +166,8 @@ class RestoreTest extends RestoreTestBase {
     emit("waived", null);
     String charged = emit("charged", null);
     eventually().until(() -> count("pubsub_outbox_queue") == 0);
-    // The backup is from here. The consumer came later, and has charged only one of them.
+    // Simulate restoring a backup from before the consumer existed. In the lost time, the consumer
+    // charged only one of the two events.
     jdbc.execute("UPDATE twinbox_database SET tables = 'other'");
     startConsume();
 
@@ -194,7 +196,7 @@ class RestoreTest extends RestoreTestBase {
   }
 
   @Test
-  void aCallThatIsInFlightWhenTheHoldBeginsWaitsAndKeepsItsResponse() throws Exception {
+  void aCallInFlightWhenARestoreIsDetectedKeepsItsResponseAndWaitsForAReplay() throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1);
     provider.hold();

@@ -25,8 +25,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * A consumer that charges, and backups with {@code pg_dump}. An event's payload is its customer,
- * who is its ordering key, and a number.
+ * Sets up a consumer that calls a payment provider, and makes backups with {@code pg_dump}. A
+ * payload such as "a1" consists of a customer, which is the ordering key, and a sequence number.
  */
 abstract class RestoreTestBase extends CommandTestBase {
 
@@ -62,7 +62,7 @@ abstract class RestoreTestBase extends CommandTestBase {
     topicFile(
         "post.sql",
         "INSERT INTO effect (what, response) VALUES (convert_from(:#${body}, 'UTF8'), :#${variable.response})");
-    // It keeps no refusals, so a refused request that is repeated later is carried out.
+    // The mock provider remembers only successes, so a refused request can succeed on a retry.
     provider.answerWith(
         request ->
             refused.contains(request.body())
@@ -143,7 +143,7 @@ abstract class RestoreTestBase extends CommandTestBase {
     return poll(inbox, sql -> sql.queryForList("SELECT what FROM effect ORDER BY n", String.class));
   }
 
-  /** Writes the service's records to a file, and returns the option that names it. */
+  /** Writes the provider's CSV export, and returns the --made option with the file's path. */
   String export(Stream<String> rows) throws IOException {
     return "--made=" + Files.write(topicDir.resolve("export.csv"), rows.toList());
   }
@@ -152,7 +152,7 @@ abstract class RestoreTestBase extends CommandTestBase {
     return export(charges.stream().map(made -> made.key + ",charged-" + made.event));
   }
 
-  /** Settles the calls from the service's records, once this many are in doubt. */
+  /** Waits until the given number of calls is in doubt, and runs call-settle with an export. */
   void settle(int calls) throws IOException {
     eventually()
         .until(
@@ -179,7 +179,7 @@ abstract class RestoreTestBase extends CommandTestBase {
 
   private static void postgresTool(String tool, String url, String... arguments)
       throws InterruptedException {
-    // An older pg_dump refuses a newer server.
+    // Prefer the tool from the server's installation, as an older pg_dump refuses a newer server.
     Path beside = Path.of(System.getProperty("postgres", ""), "bin", tool);
     String program = Files.exists(beside) ? beside.toString() : tool;
     List<String> command =

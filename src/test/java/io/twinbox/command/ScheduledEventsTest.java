@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The function outbox_schedule, and what operators can do with its events. */
 class ScheduledEventsTest extends HeldDatabaseTestBase {
 
   private String schedule(String key, String delay, String orderingKey) {
@@ -36,7 +35,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
         delay);
   }
 
-  /** Moves what is due, with the rights of dispatch, and returns all payloads in the outbox. */
+  /** Emits the due scheduled events as twinbox_dispatch, and returns the outbox's payloads. */
   private List<String> move() {
     jdbc.execute("SET ROLE twinbox_dispatch; SELECT outbox_move_due('orders')");
     return jdbc.queryForList(
@@ -55,7 +54,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void dispatchEmitsAnEventOnceAndNotBeforeItsFirstTime() {
+  void anEventScheduledTwiceIsEmittedOnceAndKeepsItsFirstDueTime() {
     repair("restore --nothing-lost");
     createTopicAndSubscription();
     schedule("later", "1 hour", null);
@@ -74,7 +73,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aServiceMayUseTheTypesOfOutboxPutAndAnotherPayloadIsReported() {
+  void schedulingAcceptsTheSameTypesAsOutboxPutAndReportsAChangedPayload() {
     for (String payload :
         List.of("'{}'", "'{}'::text", "'{}'::bytea", "'{}'::json", "'{}'::jsonb")) {
       jdbc.execute(
@@ -93,7 +92,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void whatCouldNotBeEmittedIsRefusedAtOnce() {
+  void anInvalidEventIsRejectedWhenItIsScheduled() {
     Map.of(
             "due_at => now()",
             "needs an event_key",
@@ -121,7 +120,8 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
         "SELECT outbox_put('orders', 'x', event_key => '1')",
         "DELETE FROM pubsub_outbox_scheduled WHERE event_key = '1'"
       })
-  void anOpenTransactionHoldsUpOnlyOneKeyWhichKeepsItsOrder(String sql) throws SQLException {
+  void anOpenTransactionDelaysOnlyTheEventsOfOneOrderingKeyAndKeepsTheirOrder(String sql)
+      throws SQLException {
     jdbc.execute(
         "SELECT outbox_schedule('orders', n::text, '{}', 'a', n::text, due_at => to_timestamp(n)) FROM generate_series(100, 1, -1) AS n");
     schedule("other", "0", "b");
@@ -137,7 +137,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void serializableServicesDoNotFailEachOther() throws SQLException {
+  void concurrentSerializableTransactionsCanScheduleEventsWithoutConflict() throws SQLException {
     String sql =
         "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT outbox_put('orders', 'x'), outbox_schedule('orders', 'x', event_key => '%s', due_at => now())";
     try (Connection first = begin(sql.formatted("a"));
@@ -151,7 +151,8 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   @ParameterizedTest
   @ValueSource(strings = {"outbox-discard", "erase"})
   @Tag("slow")
-  void aRepairCancelsForGoodEvenWhileTheEventIsBeingMoved(String command) throws SQLException {
+  void discardAndEraseCancelAScheduledEventEvenWhileItIsBeingEmitted(String command)
+      throws SQLException {
     schedule("later", "1 day", null);
     schedule("moving", "0", null);
 
@@ -196,7 +197,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aRestorePutsInDoubtWhatMayHaveBeenEmittedBefore() {
+  void aRestoreMarksScheduledEventsAsInDoubtIfTheyMayHaveBeenEmittedAlready() {
     schedule("due in the lost time", "-30 minutes", null);
     schedule("due after the hold", "1 day", null);
     jdbc.execute("UPDATE pubsub_outbox_scheduled SET scheduled_at = now() - interval '1 day'");
@@ -217,7 +218,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aDueTimeFromAnUnsetFieldGetsAWarningAndIsDueAtOnce() throws SQLException {
+  void aZeroDateAsTheDueTimeGetsAWarningAndIsDueAtOnce() throws SQLException {
     String schedule = "SELECT outbox_schedule('orders', 'x', event_key => '%s', due_at => '%1$s')";
     try (Connection session = dataSource(databaseUrl).getConnection();
         Statement statement = session.createStatement()) {

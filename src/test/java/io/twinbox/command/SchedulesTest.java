@@ -24,7 +24,7 @@ class SchedulesTest extends TotalsTestBase {
   private static final String MISS_TICK = "UPDATE twinbox_tick SET due_at = now() - interval '2 h'";
 
   @Test
-  void aRunThatAPauseHasEndedIsMadeUpAfterIt() throws Exception {
+  void aScheduledRunThatAPauseInterruptedIsRepeatedAfterResuming() throws Exception {
     topicFile("query.sql", QUERY);
     row("C-1", "EUR", "1", null, daysAgo(1));
     ConfigurableApplicationContext pod;
@@ -53,7 +53,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aSourceIsLateFromAMissedTickUntilTheCommandHasRun() throws Exception {
+  void aSourceIsReportedAsDelayedFromAMissedScheduledRunUntilProduceSucceeds() throws Exception {
     topicFile("query.sql", QUERY);
     ConfigurableApplicationContext maintain = start("maintain", RARELY);
     eventually().until(() -> count("produce_schedule WHERE due_at > now()") == 1);
@@ -74,7 +74,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void onDemandIsNeverLateButItsFailureShows() throws Exception {
+  void anOnDemandSourceIsNeverReportedAsDelayedButItsFailedRunIsReported() throws Exception {
     topicFile("query.sql", QUERY);
     assertThat(produce("twinbox.produce.schedule=on-demand")).isZero();
     jdbc.execute("UPDATE produce_run SET finished_at = now() - interval '20 days'");
@@ -87,7 +87,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightIsReconciledOnceAndAnOutageIsRetried() {
+  void theNightlyReconcileRunsOnceAndIsRetriedAfterADatabaseOutage() {
     row("C-1", "EUR", "1", "1", daysAgo(3));
     runConsumerSince(daysAgo(10));
     Environment folder = TopicSettings.read(topicDir, settings);
@@ -129,7 +129,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightWithoutTotalsFindsALostEventAndALateRow() throws Exception {
+  void aNightlyReconcileWithoutTotalsQueriesStillFindsALostEventAndALateRow() throws Exception {
     Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
     Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
     runConsumerSince(daysAgo(10));
@@ -156,7 +156,7 @@ class SchedulesTest extends TotalsTestBase {
         .anyMatch(row -> row.startsWith("orders/orders-source delayed Some events need a repair"));
   }
 
-  /** Returns the exit code of the command, whose application must not end this JVM. */
+  /** Runs the command {@code produce} without letting it exit this JVM. Returns the exit code. */
   private int produce(String schedule) {
     List<String> all = new ArrayList<>(List.of(schedule, emulator()));
     Commands.line(

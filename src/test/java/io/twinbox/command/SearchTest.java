@@ -8,12 +8,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Operators see event keys, and find them by their beginning. */
 @Tag("slow")
 class SearchTest extends HeldDatabaseTestBase {
 
   @Test
-  void anInvoiceNumberFindsItsStoryInEveryTopic() throws IOException {
+  void searchingForAKeyPrefixFindsTheMatchingEventsInEveryTopic() throws IOException {
     consumer("bank", "payouts");
     emit("INV-77/issued");
     emit("INV-770/issued");
@@ -41,7 +40,7 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aBeginningIsPlainTextOfAnyLength() throws IOException {
+  void aSearchPrefixIsMatchedLiterallyAndMayHaveAnyLength() throws IOException {
     String longKey =
         jdbc.queryForObject(
             "SELECT string_agg(md5(n::text), '') FROM generate_series(1, 500) AS n", String.class);
@@ -55,7 +54,7 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void manyKeysWithOneBeginningDoNotHideAnExactMatch() throws IOException {
+  void manyKeysWithTheSamePrefixDoNotHideAnExactMatch() throws IOException {
     emit("INV");
     jdbc.execute(
         "SELECT outbox_put('orders', 'x', event_key => 'INV-' || n) FROM generate_series(1, 1100) AS n");
@@ -65,7 +64,7 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void repairsNeedTheWholeKeyAndEraseRemovesIt() throws IOException {
+  void repairsDoNotMatchKeyPrefixesAndEraseRemovesTheEventKey() throws IOException {
     String id = emit("INV-77/issued");
     jdbc.execute("SELECT outbox_put('orders', 'changed', event_key => 'INV-77/issued')");
 
@@ -79,7 +78,8 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void listsOfFailuresShowTheKeyAndTheTypeOnlyIfAttributesMayBeShown() throws IOException {
+  void failureListsAlwaysShowTheEventKeyButShowTheTypeOnlyIfPayloadsMayBeShown()
+      throws IOException {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The options --topic and --consumer, and what commands cover without them. */
 class SelectionTest extends CommandTestBase {
   private static final String WHO =
       "-- Shows the selection.\nSELECT concat_ws('|', CAST(:topic AS text), CAST(:consumer AS text), CAST(:key_parts AS text)) AS who";
@@ -76,9 +75,9 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void aFolderIsSelectedByItsNameOrTheFullOneAndBringsItsSettingsAndOperations()
+  void selectingByFolderNameOrConfiguredNameLoadsTheFoldersSettingsAndOperations()
       throws IOException {
-    // The options win over what is left in the shell.
+    // --topic and --consumer must override a consumer that is set in the environment.
     settings.put("twinbox.consumer", "stock-ledger");
     for (String command :
         List.of(
@@ -93,7 +92,8 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void aRepairReachesOnlyTheSelectedConsumerAndItsAdviceRepeatsTheOptions() throws IOException {
+  void aRepairAffectsOnlyTheSelectedConsumerAndTheSuggestedCommandKeepsTheSelection()
+      throws IOException {
     repair("inbox-replay --topic stock --consumer ledger");
     assertThat(replayed()).containsExactly("stock-ledger");
     String advice = "--topic=stock --consumer=ledger outcome --repair=1";
@@ -111,7 +111,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void anUnclearSelectionIsRefused() {
+  void anAmbiguousOrInvalidTopicOrConsumerOptionIsRejected() {
     String replay = "inbox-replay --reason=INC-7 --yes ";
     assertThat(refusal(replay + "--consumer=ledger"))
         .contains("several", "orders-ledger", "stock-ledger");
@@ -134,7 +134,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void inAPodOtherConsumersHaveTheTopicAndKeyThatTheyHaveRecorded() throws IOException {
+  void aConsumerWithoutALocalFolderGetsItsTopicAndKeySettingFromTheDatabase() throws IOException {
     moveToAPod();
     assertThat(rows("who --consumer mail", "who")).containsExactly("mails|mail|attributes.mail_id");
     jdbc.execute(
@@ -152,7 +152,8 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void noKeyIsWrittenForAConsumerWhoseKeyIsUncertain() throws IOException {
+  void assigningMessageKeysIsRejectedIfTheConsumerHasSeveralRecordedKeySettings()
+      throws IOException {
     moveToAPod();
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('twinbox.consume.key', 'orders-audit', 'payload.number')");
@@ -163,7 +164,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void anOperationsOwnParameterWins() throws IOException {
+  void aCustomOperationsParameterOverridesTheGlobalOptionOfTheSameName() throws IOException {
     Path audit = topicDir.resolve("project/topics/sales/audit");
     Files.writeString(
         audit.resolve("who.operation.sql"), WHO.replace("\n", "\n-- @consumer=  A customer\n"));
@@ -179,7 +180,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void withoutASelectionListsCoverEveryTopicAndAnEmptyOneSaysWhatItHasCovered() throws IOException {
+  void listsCoverEveryTopicByDefaultAndAnEmptyListSaysWhatWasSearched() throws IOException {
     jdbc.execute(
         "SELECT outbox_put(topic, '{}', event_key => 'INV-1') FROM unnest(ARRAY['stock', 'unread']) AS topic");
     deadLetter("of-another-publisher");
@@ -215,7 +216,7 @@ class SelectionTest extends CommandTestBase {
 
   @Test
   @Tag("slow")
-  void theSourceSelectsOneOfATopicsQueries() throws IOException {
+  void theSourceOptionSelectsOneOfATopicsQueries() throws IOException {
     for (String name : List.of("fees", "fees-eu")) {
       Path dir = folder("project/topics/" + name, "topic.name=fees\ntwinbox.source=from-" + name);
       Files.writeString(dir.resolve("query.sql"), "SELECT 1");
@@ -253,7 +254,8 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void anOperationThatOnlyOneFolderBelowHasNeedsNoSelection() throws IOException {
+  void aCustomOperationThatOnlyOneSubfolderDefinesRunsWithoutSelectingTheFolder()
+      throws IOException {
     Files.writeString(topicDir.resolve("project/topics/sales/audit/mine.operation.sql"), WHO);
 
     assertThat(rows("mine", "who")).containsExactly("orders|orders-audit|payload.id");
@@ -267,7 +269,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void reconcileListsFoldersWithNothingToCompareTogetherAndEndsWithAVerdict() {
+  void reconcileGroupsTheFoldersWithNothingToCompareAndEndsWithAnOverallResult() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
     assertThat(run("reconcile")).as("%s%s", out, err).isZero();
     assertThat(out.toString())

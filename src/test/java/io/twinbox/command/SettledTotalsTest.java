@@ -15,8 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * produce ran three hours ago, and five minutes ago. The first run's row is booked. The second
- * run's event is held at one step after another.
+ * Checks that {@code reconcile} compares totals only up to the oldest event in flight. Each test
+ * starts with two runs of {@code produce}: the event from three hours ago is applied, and the event
+ * from five minutes ago is still in the outbox.
  */
 @Tag("slow")
 class SettledTotalsTest extends TotalsTestBase {
@@ -84,7 +85,8 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
-  void theSpanEndsBeforeAnEventOnItsWayAndACentBeforeItIsFound(String keyParts) throws Exception {
+  void theTimeRangeEndsBeforeAnEventInFlightAndAnOlderDifferenceIsReported(String keyParts)
+      throws Exception {
     topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
     String key = keyParts.equals("payload.id") ? "late" : event.toString();
     assertResult("balanced", ago(240));
@@ -123,7 +125,8 @@ class SettledTotalsTest extends TotalsTestBase {
         "UPDATE transactional_inbox_consumer SET seen_at = now() - interval '2 minutes'",
         "DELETE FROM transactional_inbox_consumer"
       })
-  void aBacklogIsNotFinalButACentBeforeItIsFound(String pausedResumedOrDown) throws Exception {
+  void aBacklogMakesTheResultNotFinalButAnOlderDifferenceIsReported(String pausedResumedOrDown)
+      throws Exception {
     publishTwentyMinutesAgo();
     jdbc.execute(pausedResumedOrDown);
 
@@ -137,7 +140,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aConsumerThatHasJustComeBackMayHaveABacklog() {
+  void theResultIsNotFinalJustAfterAConsumerRestarts() {
     publishTwentyMinutesAgo();
     jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
 
@@ -149,7 +152,8 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
-  void anEventIsLostOnlyOnceItsConsumerNoLongerGetsOldOnes(String keyParts) throws Exception {
+  void aMissingEventCountsAsLostOnlyAfterTheConsumerHasClearedItsBacklog(String keyParts)
+      throws Exception {
     topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
     UUID other = put("{\"id\": \"other\"}");
     publishTwentyMinutesAgo();
@@ -173,7 +177,8 @@ class SettledTotalsTest extends TotalsTestBase {
         "UPDATE twinbox_name SET value = 'message-id' WHERE setting = 'twinbox.consume.key'",
         "INSERT INTO twinbox_name VALUES ('twinbox.consume.key', 'other', 'payload.id')"
       })
-  void noRepublishIsSuggestedThatAnotherConsumerCouldApplyAgain(String newOrWithAnotherKey) {
+  void republishingIsNotSuggestedIfAnotherConsumerCouldApplyTheEventTwice(
+      String newOrWithAnotherKey) {
     publishTwentyMinutesAgo();
     jdbc.execute(
         """
@@ -192,7 +197,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aSumWithARowThatHasNotSettledIsLeftOutAndClosesNoDifference() throws Exception {
+  void aSumThatIncludesATooRecentRowIsNotComparedAndItsOldDifferenceStaysOpen() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
@@ -209,7 +214,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aMessageThatKeepsFailingHidesNoCentAndNeitherDoThoseBehindIt() throws Exception {
+  void failingAndHeldBackMessagesDoNotHideALaterDifference() throws Exception {
     row("after it", "EUR", "1", "1.01", ago(90).toString());
     publish();
     store(jdbc, event.toString(), 3);
@@ -224,7 +229,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void theEventsOfABackfillMayBeFromAnyTimeOfItsStep() throws Exception {
+  void theTimeRangeEndsBeforeTheRangeOfABackfillWhoseEventsAreInFlight() throws Exception {
     produceRun("a range", 5);
     row("backfilled", "EUR", "1", null, ago(400).toString());
     row("before it", "EUR", "1", "1", ago(500).toString());
@@ -233,7 +238,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightlyRunThatEndsBeforeADifferenceDoesNotEndIt() throws Exception {
+  void aNightlyRunDoesNotCloseADifferenceThatLiesAfterItsTimeRange() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     row("before the backfill", "EUR", "1", "1", ago(500).toString());
     jdbc.execute("UPDATE booking SET amount = 10.01 WHERE customer = 'early'");
@@ -251,7 +256,7 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @CsvSource({"produce, orders", "dispatch, orders", "consume, ledger"})
-  void aResultThatIsNotFinalNamesThePause(String part, String name) {
+  void ifAPausePreventsAFinalResultTheReasonNamesThePause(String part, String name) {
     jdbc.update(
         "INSERT INTO twinbox_pause (part, name, reason) VALUES (?, ?, 'INC-7'), ('consume', 'another', 'INC-8')",
         part,
@@ -262,7 +267,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aLedgerThatBalancedDaysAgoIsBalancedNowOnlyIfNoRunIsDue() throws Exception {
+  void aComparisonThatEndsDaysAgoCountsAsBalancedOnlyIfNoProduceRunIsOverdue() throws Exception {
     row("old", "EUR", "1", "1", ago(10_000).toString());
     jdbc.execute(
         "UPDATE produce_run SET started_at = started_at - interval '72 h', finished_at = finished_at - interval '72 h'");
@@ -277,14 +282,14 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void nothingHasSettledBeforeTheFirstRunsEventsHaveArrived() throws Exception {
+  void theResultIsNotFinalUntilTheEventsOfTheFirstProduceRunAreApplied() throws Exception {
     jdbc.execute("DELETE FROM produce_run WHERE started_at < now() - interval '1 h'");
 
     assertResult("not final", null);
   }
 
   @Test
-  void aResultThatIsNotFinalSaysThatProduceFails() {
+  void afterAFailedProduceRunTheResultIsNotFinalAndNamesTheFailure() {
     jdbc.execute("UPDATE produce_run SET error = 'LIMIT'");
 
     assertResult("not final", null);
@@ -292,7 +297,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aConsumerWithADatabaseOfItsOwnIsComparedWithOrWithoutTheOutbox() throws Exception {
+  void totalsInAConsumersOwnDatabaseAreComparedWithOrWithoutAccessToTheOutbox() throws Exception {
     String inboxUrl = createDatabase();
     JdbcTemplate inbox = new JdbcTemplate(dataSource(inboxUrl));
     inbox.execute(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What edition 0.9 refuses in a pod, in test and in check. */
+/** Tests the mistakes that twinbox.edition=0.9 rejects at runtime, in tests and in checks. */
 @Tag("slow")
 class SilentMistakesTest extends CommandTestBase {
 
@@ -50,7 +50,7 @@ class SilentMistakesTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
-  void anUpdateWithoutItsRowIsAppliedOnceAfterAReplay(int batchSize) throws IOException {
+  void anUpdateThatMatchesNoRowFailsAndIsAppliedOnceAfterAReplay(int batchSize) throws IOException {
     properties("", EDITION + "twinbox.consume.batch-size=" + batchSize);
     jdbc.execute("CREATE TABLE stock AS SELECT generate_series(1, 29) AS id, 0 AS n");
     route(
@@ -85,7 +85,8 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void aCallWhoseEarlierRequestHasSucceededNeedsAnAnswer() throws IOException {
+  void aCallThatFailedAfterItsFirstRequestSucceededNeedsAResponseFromAnOperator()
+      throws IOException {
     replayAfterFixing(
         "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
     awaitDeadLetter();
@@ -122,8 +123,8 @@ class SilentMistakesTest extends CommandTestBase {
         "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
         "call | " + REFUND + " | The request was not sent"
       })
-  void aTestFailsOnlyInTheNewEditionAndCheckAnnouncesThat(String route, String steps, String error)
-      throws IOException {
+  void aSilentMistakeFailsATestOnlyInTheNewEditionAndCheckSuggestsThatEdition(
+      String route, String steps, String error) throws IOException {
     route("", route, steps);
     topicFile(
         "a.test.yaml",
@@ -139,7 +140,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void anEventWithoutAKeyIsFound() throws IOException {
+  void checkWarnsOfAHandlerThatEmitsAnEventWithoutAnEventKey() throws IOException {
     topicFile(
         "post.sql",
         """
@@ -154,7 +155,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void aTestForAMissingValueIsNoConditionOnTheType() throws IOException {
+  void checkWarnsIfTheHandlerRequiresAnEventTypeButTheCallOnlyChecksForNull() throws IOException {
     String ofType = "validate: {simple: \"${header.type} == 'placed'\"}";
     route("", "handle", ofType);
     route("", "call", "validate: {simple: '${header.type} != null'}, " + REFUND);
@@ -165,7 +166,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void twoConsumersWithOneIdempotencyKeyAreFound() throws IOException {
+  void checkWarnsOfTwoConsumersThatSendTheSameIdempotencyKey() throws IOException {
     for (String folder : List.of("a/", "b/")) {
       properties(folder, "");
       route(folder, "handle", "log: applied");

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The commands that find and repair stuck events: 3 old dead letters, and 200 of a bad deploy that
- * hold back 108.
+ * Tests the commands that find and repair stuck events. Each test starts with 3 old dead letters,
+ * and 200 dead letters from a bad deployment, which hold back 108 later messages.
  */
 @Tag("slow")
 class StuckEventsTest extends CommandTestBase {
@@ -47,7 +47,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aGroupShowsOrderingKeysEvenIfItsConsumerKeepsNoOrder() throws IOException {
+  void aGroupOfFailuresShowsOrderingKeysEvenForAnUnorderedConsumer() throws IOException {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, due_at, reason)
@@ -109,7 +109,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aRepairTakesEveryIdOfAnEvent() throws IOException {
+  void aRepairAcceptsAnEventIdAnEventKeyAMessageKeyOrAStoredMessagesId() throws IOException {
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET idempotency_key = 'own/key' WHERE id = 7");
 
@@ -125,13 +125,13 @@ class StuckEventsTest extends CommandTestBase {
       assertThat(rows("inbox-replay --reason=why --ids=" + nothing, "requested"))
           .containsExactly("0");
     }
-    // The event's id means a message for each consumer.
+    // An event has one message per consumer, so its id selects nothing if no consumer is set.
     settings.put("twinbox.consumer", "");
     assertThat(rows("inbox-discard --reason=why --ids=" + id(7), "discarded")).containsExactly("0");
   }
 
   @Test
-  void aFailingMessageIsRetriedAtOnceOnlyIfItIsNamed() throws IOException {
+  void aReplaySkipsTheBackoffOfAFailingMessageOnlyIfItsIdIsGiven() throws IOException {
     jdbc.execute(
         """
         UPDATE transactional_inbox_dead_letter SET failures = 1, due_at = now() + interval '5 minutes' WHERE id <= 2;
@@ -153,7 +153,7 @@ class StuckEventsTest extends CommandTestBase {
         CompletableFuture.supplyAsync(
             () -> run("inbox-replay", "--ids=2,3", "--reason=why", "--yes", "--wait"));
     eventually().until(() -> count("inbox_dead WHERE replay") == 3);
-    // As consume does.
+    // Simulate the consumer, which applies messages 1 and 2 and fails on message 3.
     jdbc.execute(
         """
         DELETE FROM transactional_inbox_dead_letter WHERE id <= 2;
@@ -164,10 +164,10 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("applied 1\n", "failed again 1 still bad\n");
     assertThat(rows("outcome --repair=1", "outcome", "count")).containsExactly("applied 1");
-    // Nothing knows the stored message any more.
+    // The audit trail must find the repair by event key, although the stored message is deleted.
     assertThat(rows("audit --ids=E-1", "repair", "name")).containsExactly("1 ledger");
 
-    // As a pod of 0.6.0 does.
+    // Simulate how version 0.6.0 records a wait for a lock, which must not count as a failure.
     jdbc.execute(
         """
         UPDATE transactional_inbox_dead_letter
@@ -180,7 +180,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aMessageThatWasHeldBackHasBeenFailingOnlySinceItsFirstFailure() {
+  void theTimeThatAMessageWasHeldBackDoesNotCountAsTimeSpentFailing() {
     jdbc.execute(
         """
         UPDATE transactional_inbox_dead_letter SET stuck_since = now() - interval '1 day', due_at = now() WHERE id = 204;
@@ -191,7 +191,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void anOrderingKeyFindsItsEventsInOrderForEachConsumer() throws IOException {
+  void searchingForAnOrderingKeyListsItsEventsInOrderForEachConsumer() throws IOException {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('mail', ?), ('mail', 'evt_1')", id(182));
 
     assertThat(rows("search --for=O-182", "event", "consumer", "state", "waits_for"))
@@ -278,7 +278,8 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aRehearsalBeginsWithHowManyDeadLettersPass() throws IOException {
+  void theRehearseCommandFirstPrintsHowManyDeadLettersTheEditedHandlerWouldApply()
+      throws IOException {
     jdbc.execute("ALTER TABLE effect ADD CHECK (what !~ '^event [123]$')");
     topicFile("topic.properties", "topic.name=orders\ntwinbox.consumer=ledger");
     Path edited = Files.createDirectory(topicDir.resolve("edited"));
@@ -296,7 +297,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aPayloadNeedsItsSettingAndEachLookIsAudited() throws IOException {
+  void showingAPayloadMustBeEnabledAndIsAlwaysAudited() throws IOException {
     assertThat(run("payload", "--id=E-5", "--yes")).isEqualTo(1);
     assertThat(out).hasToString("");
     assertThat(err.toString()).contains("twinbox.operate.show-payloads");

@@ -24,7 +24,6 @@ import org.springframework.util.FileSystemUtils;
 import org.xml.sax.InputSource;
 import picocli.CommandLine;
 
-/** What the author of a topic's tests sees. */
 @Tag("slow")
 class TestCommandTest {
 
@@ -35,7 +34,6 @@ class TestCommandTest {
   private String key = "attributes.outbox_id";
   private final StringWriter out = new StringWriter();
 
-  /** A database that Twinbox has never seen. */
   private static String emptyDatabase() {
     String url = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(url))
@@ -93,7 +91,6 @@ class TestCommandTest {
     return line.execute(arguments);
   }
 
-  /** What the command prints, with short paths. */
   private String test(String tests) throws IOException {
     file("stock.test.yaml", tests);
     out.getBuffer().setLength(0);
@@ -102,7 +99,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aMergeKeyCopiesAnotherMap() throws IOException {
+  void testFilesSupportYamlMergeKeys() throws IOException {
     assertThat(
             test(
                 """
@@ -123,7 +120,7 @@ class TestCommandTest {
   }
 
   @Test
-  void failuresAreReadAtAGlance() throws IOException {
+  void eachFailedTestIsPrintedWithItsLineAndItsCause() throws IOException {
     assertThat(
             test(
                 """
@@ -289,7 +286,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aHandlersOwnEventsAreExpectedAsRowsOfTheOutbox() throws IOException {
+  void aTestCanExpectTheEventsThatAHandlerEmitsAsOutboxRows() throws IOException {
     file(
         "reserve.sql",
         """
@@ -326,7 +323,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aRequestToAServiceIsCompared() throws IOException {
+  void theRequestToAnExternalServiceIsComparedWithTheExpectedRequest() throws IOException {
     file("topic.properties", "topic.name=orders\ntwinbox.source=shop\nprovider.plan=free");
     file(
         "call.camel.yaml",
@@ -406,7 +403,7 @@ class TestCommandTest {
   }
 
   @Test
-  void anEventWithoutARequestHasNoResponseAsInProduction() throws IOException {
+  void theHandlerGetsANullResponseIfTheCallRouteSentNoRequest() throws IOException {
     file(
         "call.camel.yaml",
         """
@@ -434,7 +431,7 @@ class TestCommandTest {
   }
 
   @Test
-  void theCallRunsAlsoIfATestDoesNotMentionIt() throws IOException {
+  void theCallRouteRunsEvenIfATestDoesNotMentionIt() throws IOException {
     file(
         "call.camel.yaml",
         """
@@ -463,7 +460,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aProjectsTestsRunWithTheTablesAboveThemAndAreReportedAsJUnitXml(@TempDir Path project)
+  void testsUseTheTableDefinitionsOfAParentFolderAndAreReportedAsJUnitXml(@TempDir Path project)
       throws Exception {
     Files.move(topic.resolve("business-tables.sql"), project.resolve("business-tables.sql"));
     assertThat(run("test", project.toString())).isOne();
@@ -489,7 +486,7 @@ class TestCommandTest {
   }
 
   @Test
-  void eventsHaveTheKeyThatTheSettingNames() throws IOException {
+  void testEventsAreDeduplicatedByTheConfiguredMessageKey() throws IOException {
     file("topic.properties", "twinbox.consume.key=message-id, payload.item");
     file(
         "call.camel.yaml",
@@ -534,7 +531,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aRealFailureIsWrittenAsATest() throws IOException {
+  void theFromOptionGeneratesATestFromADeadLetter() throws IOException {
     String url = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(url))
         .execute(
@@ -572,7 +569,8 @@ class TestCommandTest {
   }
 
   @Test
-  void aRealEventKeepsItsBytesAndItsStrings() throws IOException {
+  void aTestGeneratedFromADeadLetterPreservesBinaryPayloadsAndStringAttributes()
+      throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
         .execute(
@@ -600,8 +598,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aRehearsalNoticesAnotherDelayOrACancellationOfAnEventThatIsScheduledAlready()
-      throws IOException {
+  void rehearseReportsAnEditThatDelaysOrCancelsAnAlreadyScheduledEvent() throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     String schedule =
         "SELECT outbox_schedule('reminders', 'x', event_key => 'r', due_at => now() + interval '3 days')";
@@ -625,7 +622,7 @@ class TestCommandTest {
   }
 
   @Test
-  void anEditedHandlerIsRehearsedOnRealEvents() throws IOException {
+  void rehearseComparesTheOldAndTheEditedHandlerOnRealEventsWithoutCommitting() throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(databaseUrl));
     jdbc.execute(
@@ -697,7 +694,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aRehearsalListsOnlyTheRowsThatDiffer() throws IOException {
+  void rehearseListsOnlyTheRowsThatTheEditedHandlerWritesDifferently() throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     new JdbcTemplate(TwinboxTest.dataSource(databaseUrl))
         .execute(

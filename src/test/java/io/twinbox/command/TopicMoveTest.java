@@ -6,7 +6,6 @@ import com.google.pubsub.v1.Subscription;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An outbox that moves to another Pub/Sub topic. */
 @Tag("slow")
 class TopicMoveTest extends CommandTestBase {
 
@@ -18,7 +17,7 @@ class TopicMoveTest extends CommandTestBase {
     String id = jdbc.queryForObject(emit, String.class, "before", "1");
     eventually().until(() -> count("effect") == 1 && count("pubsub_outbox_queue") == 0);
     stop(running().get(0));
-    // The old subscription's lease on the consumer's name has ended.
+    // Simulate the expiry of the old subscription's lease, so that a new one can use the consumer.
     jdbc.execute("DELETE FROM transactional_inbox_consumer");
 
     pubSub.createTopic(PROJECT, "sales");

@@ -18,7 +18,8 @@ class TotalsTest extends TotalsTestBase {
   private static final String JANUARY = "2026-01-15T00:00:00Z";
 
   @Test
-  void aCentAndGroupsOnOneSideAreFoundPrintedAndRecorded() throws Exception {
+  void aOneCentDifferenceAndGroupsMissingFromEitherDatabaseArePrintedAndRecorded()
+      throws Exception {
     row("equal", "EUR", "10.50", "10.5000", JANUARY);
     row("cent", "EUR", "12345678901234567890.12", "12345678901234567890.13", JANUARY);
     row("=1+1", "USD", "7", null, JANUARY);
@@ -64,7 +65,7 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void groupsMatchWhateverTheirTextAndType() throws Exception {
+  void groupKeysMatchAcrossDatabasesDespiteSpecialCharactersAndDifferentTypes() throws Exception {
     Random random = new Random(71);
     String letters = "\\\"',{} \t\n.ÄN😀";
     List<String> names = new ArrayList<>(List.of("", "NULL", "\\N", "\\.", "a", "A", "a "));
@@ -93,7 +94,7 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void anAmountThatIsNaNNamesItsGroupAndTheOtherPairsGoOn() throws Exception {
+  void aNaNAmountIsReportedWithItsGroupAndTheOtherTotalsAreStillCompared() throws Exception {
     row("broken", "EUR", "1", "NaN", JANUARY);
     row("fine", "EUR", "1", "1", JANUARY);
     topicFile("rows.totals.bigquery.sql", "SELECT COUNT(*) AS total FROM billing.usage");
@@ -111,7 +112,7 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aStatementMayHaveSlicesAndTheOperatorsOfJsonb() throws Exception {
+  void aTotalsQueryMayUseArraySlicesAndJsonbOperators() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     totals(
         "SELECT SUM(amount) AS total FROM billing.usage",
@@ -126,7 +127,7 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aPolicyThatHidesRowsFailsTheRunInsteadOfMakingADifference() throws Exception {
+  void rowLevelSecurityFailsReconcileInsteadOfCausingAFalseDifference() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
@@ -146,7 +147,7 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void twoEmptySidesAreNotBalanced() throws Exception {
+  void twoEmptyQueryResultsDoNotCountAsBalanced() throws Exception {
     totals(
         "SELECT SUM(amount) AS total, COUNT(*) AS total_rows FROM billing.usage",
         "SELECT coalesce(sum(amount), 0) AS total, count(*) AS total_rows FROM booking");
@@ -158,7 +159,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void aMistakeInAPairNamesItsFileAndIsRecorded() throws Exception {
+  void aMistakeInATotalsQueryIsReportedWithItsFileAndRecorded() throws Exception {
     row("secret", "EUR", "1", "1", JANUARY);
     jdbc.execute(
         "CREATE FUNCTION wipe() RETURNS int LANGUAGE sql AS 'DELETE FROM booking RETURNING 1'");
@@ -196,7 +197,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void theCostLimitsApply() throws Exception {
+  void theBigQueryCostLimitsApplyToTotalsQueries() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     topicFile("topic.properties", PROPERTIES + "twinbox.produce.max-bytes-billed=1");
     assertThat(reconcile(FROM, UNTIL)).isOne();
@@ -210,7 +211,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void theTopicsQueryAndAQueryThatWasStoppedCountTowardsTheDailyLimit() throws Exception {
+  void theTopicsQueryAndACancelledQueryCountTowardsTheDailyCostLimit() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     String billed = "SELECT bytes_billed FROM reconcile_result ORDER BY id DESC LIMIT 1";
     bigQuery.faults().failJobs(1, 400, "stopped");
@@ -225,7 +226,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void aNightlyRunThatCannotFollowTheEventsFailsAndRaisesAnAlert() throws Exception {
+  void aNightlyRunThatCannotReadTheEventStatesFailsAndRaisesAnAlert() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     put("queued");
     jdbc.execute("ALTER TABLE produce_reject RENAME TO out_of_reach");
@@ -241,7 +242,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void withoutAFolderTheJsonIsStillAListOfStates() throws Exception {
+  void withoutAFolderArgumentReconcilePrintsJsonAsAListOfEventStates() throws Exception {
     row("a", "EUR", "100", "10", JANUARY);
     put("queued");
 
@@ -254,7 +255,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void aBrokenFolderDoesNotEndTheOthers() throws Exception {
+  void anErrorInOneFolderDoesNotStopReconcileForTheOtherFolders() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     topicFile("query.sql", "SELECT nope WHERE @since < @until");
     Path other = Files.createDirectory(topicDir.resolve("mails"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.springframework.util.StringUtils;
 
-/** A consumer with a pair of totals, over the tables billing.usage and booking. */
+/** Sets up totals queries that compare billing.usage in BigQuery with booking in PostgreSQL. */
 abstract class TotalsTestBase extends CommandTestBase {
 
   static final String PROPERTIES = "topic.name=orders\ntwinbox.consumer=ledger\n";
@@ -59,8 +59,8 @@ abstract class TotalsTestBase extends CommandTestBase {
   }
 
   /**
-   * @param used null if BigQuery does not have the row
-   * @param booked null if the consumer does not have it
+   * Adds a row with the amount {@code used} to BigQuery, and one with the amount {@code booked} to
+   * PostgreSQL. A null amount adds no row.
    */
   void row(String customer, String currency, String used, String booked, String arrived) {
     if (used != null) {
@@ -89,14 +89,12 @@ abstract class TotalsTestBase extends CommandTestBase {
             .toArray(String[]::new));
   }
 
-  /** Returns the lines that --csv writes below its header. */
   List<String> csv(String... options) throws IOException {
     Path file = topicDir.resolve("differences.csv");
     reconcile(StringUtils.addStringToArray(options, "--csv=" + file));
     return Files.readAllLines(file).stream().skip(1).toList();
   }
 
-  /** Returns the result of the first pair. */
   String result(String... options) {
     reconcile(StringUtils.addStringToArray(options, "--json"));
     return balance().path("result").asText();
@@ -106,14 +104,13 @@ abstract class TotalsTestBase extends CommandTestBase {
     return now.minus(Duration.ofDays(days)).toString();
   }
 
-  /** The consumer began then, and is still reading. */
   void runConsumerSince(String time) {
     jdbc.update(
         "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at, seen_at) VALUES ('ledger', 's', CAST(? AS timestamptz), now() + interval '1 h')",
         time);
   }
 
-  /** Adds a published event of the source usage, which the consumer may have applied at once. */
+  /** Records an event as published at the given time and, optionally, as applied at that time. */
   void published(String key, String time, boolean applied) {
     jdbc.update(
         """
@@ -128,7 +125,7 @@ abstract class TotalsTestBase extends CommandTestBase {
         applied);
   }
 
-  /** The first pair of the first folder, after --json. */
+  /** Returns the first comparison of totals in the output of the last {@code reconcile --json}. */
   JsonNode balance() {
     try {
       return new ObjectMapper().readTree(out.toString()).at("/0/amounts/0");

@@ -7,12 +7,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Events and messages that a wrong clock has made due far in the future. */
 @Tag("slow")
 class WrongClockTest extends CommandTestBase {
 
   @Test
-  void whatAWrongClockHasPostponedIsCountedAndReplayed() {
+  void eventsThatAWrongClockMadeDueFarInTheFutureAreCountedAndCanBeReplayed() {
     settings.put("twinbox.consumer", "ledger");
     put("postponed");
     put("retried soon");

@@ -33,7 +33,7 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void whatCostsMoneyIsANoteInAnOldFolderAndAWarningInANewOne() throws IOException {
+  void aMissingCostRelatedSettingIsANoteWithoutAnEditionAndAWarningWithOne() throws IOException {
     topicFile("topic.properties", PROVIDER);
     assertThat(checkStrictly(0))
         .containsPattern("note: .*Set twinbox.produce.from.*has run already.*1970-01-01T00:00:00Z")
@@ -42,7 +42,8 @@ class EditionTest extends TwinboxTest {
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
     assertThat(checkStrictly(1)).contains("no warnings. It found 2");
 
-    // The default is a choice too, in any spelling, and so is a variable that only production has.
+    // A setting counts as set even if it has the default value, is spelled in camel case, or refers
+    // to a variable that exists only in production.
     String choices = "twinbox.produce.from=${START}\ntwinbox.consume.repeatCall=23h\n";
     topicFile("topic.properties", PROVIDER + CURRENT + choices);
     assertThat(checkStrictly(0)).doesNotContain("Set twinbox");
@@ -58,7 +59,7 @@ class EditionTest extends TwinboxTest {
           {choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}}     | false
           {validate: {simple: "${variable.response} != null"}}                    | false
           """)
-  void aCallForEventsThatTheHandlerLeavesOutIsNoted(String step, boolean isNoted)
+  void checkNotesACallThatIsAlsoMadeForEventsThatTheHandlerFiltersOut(String step, boolean isNoted)
       throws IOException {
     topicFile("topic.properties", PROVIDER);
     topicFile("handle.camel.yaml", "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));
@@ -67,7 +68,7 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aNewFolderDoesNotStartUntilItsTeamHasChosen() throws IOException {
+  void aFolderWithAnEditionDoesNotStartUntilTheRequiredSettingsAreSet() throws IOException {
     topicFile("topic.properties", PROVIDER + CURRENT);
     createTopicAndSubscription();
 

@@ -35,12 +35,13 @@ class QueryTextTest {
     "WHERE {{source.dataset}}, TRUE, WHERE `TRUE`",
     "{{source.dataset}}, a-b, `a-b`"
   })
-  void aValueBecomesAQuotedName(String sql, String value, String expected) throws IOException {
+  void aPlaceholderIsReplacedWithItsValueAsAQuotedIdentifier(
+      String sql, String value, String expected) throws IOException {
     assertThat(read(sql, value)).hasToString(expected);
   }
 
   @Test
-  void stringsAndCommentsStayAsTheyAre() throws IOException {
+  void placeholdersInStringsAndCommentsAreNotReplaced() throws IOException {
     String sql =
         """
         -- {{source.dataset}}
@@ -54,7 +55,7 @@ class QueryTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"shop` --", "shop.orders, secret", "a\nb", "a\\", "shop.", "$1"})
-  void aValueThatIsNotANameIsRefusedWithoutBeingShown(String value) {
+  void aSettingThatIsNotAValidIdentifierIsRejectedWithoutShowingItsValue(String value) {
     assertThatThrownBy(() -> read("SELECT 1\nFROM `{{source.dataset}}.orders`", value))
         .hasMessageContaining("query.sql:2: the setting source.dataset is not a name")
         .hasMessageNotContaining(value + "`");
@@ -62,7 +63,7 @@ class QueryTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "${UNSET_DATASET}"})
-  void aMissingSettingIsLocated(String value) {
+  void aMissingSettingIsReportedWithItsFileAndLine(String value) {
     assertThatThrownBy(() -> read("SELECT 1\nFROM {{source.dataset}}.orders", value))
         .hasMessageContainingAll(
             "query.sql:2: the setting source.dataset is missing", "SOURCE_DATASET");
@@ -70,7 +71,7 @@ class QueryTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{{ source.dataset }}", "{{source.dataset:shop}}", "{{env:DATASET}}"})
-  void otherNotationsAreRefused(String use) {
+  void unsupportedPlaceholderSyntaxIsRejected(String use) {
     assertThatThrownBy(() -> read("SELECT 1\nFROM " + use + ".orders", "shop"))
         .hasMessageContaining("query.sql:2: `{{` does not begin a setting");
   }
@@ -88,7 +89,7 @@ class QueryTextTest {
   }
 
   @Test
-  void anErrorHasTheColumnOfTheFile() throws IOException {
+  void anErrorPositionRefersToTheFileBeforePlaceholdersWereReplaced() throws IOException {
     QueryText text = read("SELECT 1\r\nFROM {{source.dataset}}.a, {{source.dataset}}.b x", "shop");
 
     assertThat(text).hasToString("SELECT 1\r\nFROM `shop`.a, `shop`.b x");

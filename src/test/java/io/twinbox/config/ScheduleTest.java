@@ -47,12 +47,13 @@ class ScheduleTest {
     "30 * * * * Europe/Amsterdam, 2027-03-28T00:30:00Z, 2027-03-28T01:30:00Z",
     "30 * * * * Europe/Amsterdam, 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z"
   })
-  void findsTheNextTick(String text, Instant after, Instant next) {
+  void theNextRunTimeIsFoundEvenAcrossDaylightSavingChanges(
+      String text, Instant after, Instant next) {
     assertThat(new Schedule(text).next(after)).isEqualTo(next);
   }
 
   @Test
-  void theNextTickIsTheFirstMinuteThatMatchesAllFields() {
+  void theNextRunTimeIsTheFirstMinuteThatMatchesAllCronFields() {
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
       Field minute = field(random, 0, 59, false);

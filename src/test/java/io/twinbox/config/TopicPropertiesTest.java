@@ -20,7 +20,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Settings mean what they show, or are refused. */
+/** Checks that values in topic.properties are either read as they appear, or rejected. */
 class TopicPropertiesTest {
 
   @TempDir Path topicDir;
@@ -68,7 +68,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void theSpellingOfTheEnvironmentWorksInTheFile() throws IOException {
+  void environmentVariableNamesWorkAsKeysInThePropertiesFile() throws IOException {
     ConfigurableEnvironment environment =
         load("SUBSCRIPTION_NAME=orders-ledger\nTWINBOX_CONSUME_MAX_ATTEMPTS=3\nPROVIDER_KEY=k");
 
@@ -79,7 +79,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void aSettingThatStandsTwiceIsReported() throws IOException {
+  void aDuplicateSettingIsReported() throws IOException {
     assertThat(
             check(
                 "topic.name=a\n"
@@ -102,7 +102,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void anotherEncodingIsReported() throws IOException {
+  void aNonUtf8FileOrAnInvalidUnicodeEscapeIsReported() throws IOException {
     Files.writeString(
         topicDir.resolve("topic.properties"), "a=b\nshop=Müller", StandardCharsets.ISO_8859_1);
     assertThat(findings(load(Map.of()))).startsWith("topic.properties:2: the byte FC in this line");
@@ -113,7 +113,8 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void aNameUnderWhichEventsAreStoredIsNeverChangedSilently() throws IOException {
+  void aConsumerNameWithSuspiciousCharactersIsReportedInsteadOfSilentlyCorrected()
+      throws IOException {
     String keep =
         "If events are stored under this name, keep it exactly: `twinbox.consumer=%s`. Otherwise"
             + " write `twinbox.consumer=%s`.";
@@ -146,7 +147,8 @@ class TopicPropertiesTest {
                   .formatted(
                       problems.get(written),
                       keep.formatted(exact, correct.getOrDefault(written, "stock"))));
-      // What the message says can be seen, and gives what Spring read before.
+      // The error suggests a name with visible escapes, which keeps the value that Spring read in
+      // earlier versions. The suggested name must pass the check.
       ConfigurableEnvironment kept = load("twinbox.consumer=" + exact);
       assertThat(findings(kept)).isEmpty();
     }
@@ -157,7 +159,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void aVariableWithABlankAtItsEndIsReported() {
+  void aVariableWithATrailingLineBreakOrQuotesIsReported() {
     assertThat(findings(load(Map.of("TWINBOX_SOURCE", "shop\n", "SHOP", " 'a' "))))
         .isEqualTo(
             "TWINBOX_SOURCE begins or ends with a space or line break, which is part of the value."
@@ -169,9 +171,9 @@ class TopicPropertiesTest {
             "GOOGLE_CLOUD_PROJECT has quotes, which are part of the value. Set it to `shop`.");
   }
 
-  /** As Google Cloud's console calls it. */
+  /** Google Cloud's console shows the full path as a subscription's name, so users copy it. */
   @Test
-  void aPathInsteadOfANameIsReported() throws IOException {
+  void aResourcePathInsteadOfASubscriptionNameIsReported() throws IOException {
     assertThat(check("subscription.name=projects/shop/subscriptions/stock"))
         .isEqualTo(
             "topic.properties:1: subscription.name is a path, and only its last part is the name."
@@ -180,7 +182,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void aRemovedSettingIsCalledRemoved() throws IOException {
+  void aRemovedSettingIsReportedWithItsReplacement() throws IOException {
     assertThat(check("twinbox.dispatch.lease=60s"))
         .isEqualTo(
             "topic.properties:1: The setting twinbox.dispatch.lease was removed. Set"
@@ -191,7 +193,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void anInvalidScheduleIsAMistake() throws IOException {
+  void aScheduleWithoutATimeZoneIsReported() throws IOException {
     assertThat(check("twinbox.produce.schedule=*/5 4 * * * Europe/Amsterdam")).isEmpty();
     assertThat(check("twinbox.produce.schedule=on-demand")).isEmpty();
     assertThat(check("twinbox.produce.schedule=10 4 * * *")).contains("and a time zone");
@@ -216,7 +218,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void valuesAreCheckedTogetherAndOnlyIfTheyAreKnown() throws IOException {
+  void conflictingSettingsAreReportedAndUnresolvedVariablesAreSkipped() throws IOException {
     assertThat(BindingCheck.check(load("twinbox.produce.until=1970-01-01T00:00:00Z")))
         .singleElement()
         .asString()

@@ -14,7 +14,7 @@ import org.postgresql.util.PSQLState;
 import org.postgresql.util.ServerErrorMessage;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The messages are those of PostgreSQL 15, PgBouncer 1.18 and the driver. */
+/** Uses real error messages from PostgreSQL 15, PgBouncer 1.18 and the JDBC driver. */
 class DatabaseFailureTest {
 
   private static String explain(Throwable failure) {
@@ -60,7 +60,7 @@ class DatabaseFailureTest {
         "08P01 | unsupported startup parameter in options: jit | PgBouncer stands in between.",
         "57P03 | the database system is starting up | Check that the database is running",
       })
-  void theServersWordsComeBeforeTheAdvice(String state, String message, String advice) {
+  void theServersErrorMessageIsFollowedByAdvice(String state, String message, String advice) {
     assertThat(explain(fatal(state, message)))
         .startsWith("jdbc:postgresql://db/shop: FATAL: " + message + ". " + advice)
         .hasLineCount(1);
@@ -75,7 +75,7 @@ class DatabaseFailureTest {
   }
 
   @Test
-  void aServerThatDoesNotAnswerIsNamed() {
+  void anUnreachableServerIsReportedWithItsUrlAndTheCause() {
     assertThat(explain(unreachable(new UnknownHostException("db"))))
         .startsWith(
             "jdbc:postgresql://db/shop: unknown host db. Check that the database is running");
@@ -92,12 +92,11 @@ class DatabaseFailureTest {
   }
 
   @Test
-  void aFailureOfAStatementNeedsNoAdviceOnTheConnection() {
+  void aFailedStatementGetsNoAdviceAboutTheConnection() {
     assertThat(explain(new SQLException("relation \"x\" does not exist", "42P01")))
         .isEqualTo("jdbc:postgresql://db/shop: relation \"x\" does not exist");
   }
 
-  /** In whatever language the server answers. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -110,7 +109,8 @@ class DatabaseFailureTest {
         "syntaxe en entrée invalide pour le type json : « secret » | syntaxe en entrée invalide"
             + " pour le type json : «...»",
       })
-  void valuesOfAPayloadAreNotRepeated(String message, String described) {
+  void payloadValuesAreRemovedFromErrorMessagesInAnyServerLanguage(
+      String message, String described) {
     assertThat(Causes.describe(new SQLException(message, "22P02"))).isEqualTo(described);
   }
 }

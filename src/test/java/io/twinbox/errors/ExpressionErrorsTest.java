@@ -34,7 +34,8 @@ class ExpressionErrorsTest {
         "${variableAs(response,java.time.DayOfWeek)} | A java.lang.String cannot be converted to java.time.DayOfWeek",
         "${body[text].charAt(${body[text]})} | A java.lang.String "
       })
-  void anErrorNamesTheMistakeButNoValue(String text, String expected) throws Exception {
+  void anExpressionErrorNamesTheMistakeWithoutRevealingPayloadValues(String text, String expected)
+      throws Exception {
     try (CamelContext camel = new DefaultCamelContext()) {
       camel.start();
       Exchange exchange = new DefaultExchange(camel);
@@ -51,7 +52,7 @@ class ExpressionErrorsTest {
   }
 
   @Test
-  void aWordingThatIsNotKnownIsLeftOut() {
+  void anUnrecognisedExceptionMessageIsOmittedBecauseItMayContainPayloadValues() {
     Throwable failure =
         new RuntimeBeanExpressionException(
             null, null, "[a][b]", new IndexOutOfBoundsException("No b in " + VALUE));

@@ -35,7 +35,7 @@ class SqlStateTest extends TwinboxTest {
   }
 
   @Test
-  void soIsTheNextUseOfAPooledConnectionThatWasLost() throws Exception {
+  void usingALostPooledConnectionIsATransientError() throws Exception {
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setDataSource(dataSource(databaseUrl));
       try (Connection connection = pool.getConnection();
@@ -48,7 +48,7 @@ class SqlStateTest extends TwinboxTest {
   }
 
   @Test
-  void whatAFunctionRaisesIsNot() throws Exception {
+  void anErrorRaisedByAnSqlFunctionIsNotTransientWhateverItsSqlState() throws Exception {
     for (String state : new String[] {"08006", "28000", "40001", "53100", "57014", "25006"}) {
       assertThat(error("DO $$ BEGIN RAISE SQLSTATE '%s'; END $$".formatted(state)))
           .hasMessageContaining(state)

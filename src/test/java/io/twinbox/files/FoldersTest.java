@@ -18,7 +18,7 @@ class FoldersTest {
   }
 
   @Test
-  void linkedFoldersCountOnceAndCyclesEnd() throws IOException {
+  void symlinkedFoldersAreListedOnceAndSymlinkCyclesAreNotFollowed() throws IOException {
     for (String dir : List.of("shop/topics/orders/v2", "shared/mail", "other/topics/stock")) {
       Files.createFile(Files.createDirectories(home.resolve(dir)).resolve("topic.properties"));
     }

@@ -22,8 +22,8 @@ class MisnamedFilesTest {
     "topics/invoices, query.sql, invoices.sql",
     "topics/invoices, topic.properties, topic.propertis"
   })
-  void aFileIsKnownByItsContent(Path sample, String name, String mistaken, @TempDir Path dir)
-      throws IOException {
+  void aMisnamedFileIsRecognisedByItsContent(
+      Path sample, String name, String mistaken, @TempDir Path dir) throws IOException {
     FileSystemUtils.copyRecursively(sample, dir);
     Files.copy(dir.resolve(name), dir.resolve(mistaken));
     assertThat(MisnamedFiles.in(dir)).as("a backup").isEmpty();

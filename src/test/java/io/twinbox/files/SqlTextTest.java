@@ -18,7 +18,7 @@ class SqlTextTest {
 
   private final Random random = new Random(22);
 
-  /** A part of a statement, and what is left of it without literals and without comments. */
+  /** A piece of SQL in three forms: as written, without literals or comments, without comments. */
   private record Part(String text, String code, String uncommented) {
 
     static Part code(String text) {
@@ -43,7 +43,7 @@ class SqlTextTest {
     }
   }
 
-  /** Some characters that mean something in SQL, without these. */
+  /** Returns a random string of characters that are special in SQL, except the given ones. */
   private String tricky(String without) {
     return random
         .ints(random.nextInt(8), 0, TRICKY.length())
@@ -104,17 +104,17 @@ class SqlTextTest {
   }
 
   @Test
-  void commentsAndLiteralsOfPostgresqlAreToldFromCode() {
+  void postgresqlCommentsAndLiteralsAreDistinguishedFromCode() {
     check(Dialect.POSTGRESQL);
   }
 
   @Test
-  void commentsAndLiteralsOfBigQueryAreToldFromCode() {
+  void bigQueryCommentsAndLiteralsAreDistinguishedFromCode() {
     check(Dialect.BIGQUERY);
   }
 
   @Test
-  void anyTextIsRead() {
+  void randomTextIsScannedWithoutErrorAndKeepsItsLength() {
     for (int i = 0; i < STATEMENTS; i++) {
       String sql = tricky("") + tricky("") + tricky("");
       for (Dialect dialect : Dialect.values()) {
@@ -124,7 +124,7 @@ class SqlTextTest {
   }
 
   @Test
-  void postgresqlReadsAStatementWithoutItsCommentsAsBefore() {
+  void removingCommentsDoesNotChangeAStatementsResultInPostgresql() {
     JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
     for (int i = 0; i < 300; i++) {
       String sql =
@@ -133,7 +133,7 @@ class SqlTextTest {
               .filter(part -> part.code().isBlank())
               .map(part -> part.uncommented().isBlank() ? part.text() : part.text() + " ||")
               .collect(Collectors.joining("\n", "SELECT ", "\n''"))
-              // JDBC would take it for a parameter.
+              // Replace question marks, which JDBC would treat as parameters.
               .replace("?", "!");
       assertThat(jdbc.queryForObject(new SqlText(sql).uncommented(), String.class))
           .as(sql)
@@ -142,7 +142,7 @@ class SqlTextTest {
   }
 
   @Test
-  void aStatementEndsBeforeItsSemicolonAndComments() {
+  void aTrailingSemicolonAndTrailingCommentsAreRemoved() {
     assertThat(new SqlText("SELECT ';' -- a\n; /* ; */\n-- b;\n").withoutEnd())
         .isEqualTo("SELECT ';'");
     assertThat(new SqlText(" -- nothing").withoutEnd()).isEmpty();

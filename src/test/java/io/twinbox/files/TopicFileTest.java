@@ -33,7 +33,7 @@ class TopicFileTest {
   }
 
   @Test
-  void anotherEightBitEncodingIsRefusedWithItsLine() throws IOException {
+  void aWindows1252FileIsRejectedWithTheLineOfTheInvalidByte() throws IOException {
     assertThatThrownBy(
             () -> TopicFile.read(save(TEXT.replace("🗑", ""), Charset.forName("windows-1252"))))
         .isInstanceOf(StartupException.class)
@@ -44,7 +44,7 @@ class TopicFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM", "UTF-32", "UTF-32LE"})
-  void aWiderEncodingIsRefused(String encoding) {
+  void utf16AndUtf32FilesAreRejected(String encoding) {
     for (String text : new String[] {TEXT, "中 " + TEXT.replaceAll("[^ -~]", "")}) {
       assertThatThrownBy(() -> TopicFile.read(save(text, Charset.forName(encoding))))
           .hasMessage(
@@ -53,7 +53,7 @@ class TopicFileTest {
   }
 
   @Test
-  void aMissingFileIsNamed() {
+  void aMissingFileIsReportedWithItsPath() {
     assertThatThrownBy(() -> TopicFile.read(folder.resolve("none.sql")))
         .hasMessage(
             folder + "/none.sql:1: the file does not exist. Create it or correct its name.");

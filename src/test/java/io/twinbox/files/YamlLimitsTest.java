@@ -11,7 +11,7 @@ class YamlLimitsTest {
   }
 
   @Test
-  void aFileMayReachEachLimitButNotPassIt() {
+  void aFileMayReachEachLimitButNotExceedIt() {
     String aliases = "- &list [1]\n- &text a\n" + "- [*list, *text]\n".repeat(50);
     YamlLimits.check("a.yaml", aliases);
     assertRejected(aliases + "- *list", "a.yaml:53: this file has more than 50 aliases");
@@ -25,7 +25,7 @@ class YamlLimitsTest {
   }
 
   @Test
-  void aliasesThatMultiplyAreRejected() {
+  void aliasesThatExpandExponentiallyAreRejected() {
     StringBuilder yaml = new StringBuilder("- &a0 [1]\n");
     for (int i = 0; i < 25; i++) {
       yaml.append("- &a%d [*a%d, *a%2$d]\n".formatted(i + 1, i));

@@ -10,7 +10,6 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 
-/** Starts a browser, or skips the test if there is none. */
 public final class Chromium {
 
   private static final File PROGRAM = new File("/usr/bin/chromium");
@@ -28,7 +27,7 @@ public final class Chromium {
                 "--disable-background-networking", "--disable-component-update", "--disable-sync");
     options.setCapability(ChromeOptions.LOGGING_PREFS, Map.of(LogType.BROWSER, "SEVERE"));
     if (System.getProperty("user.name").equals("root")) {
-      // Otherwise, Chromium does not start as root.
+      // Chromium refuses to start as root unless its sandbox is turned off.
       options.addArguments("--no-sandbox");
     }
     ChromeDriver browser =

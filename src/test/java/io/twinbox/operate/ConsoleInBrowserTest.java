@@ -24,22 +24,25 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
-/** In a process of its own, because Hawtio would also find the routes of other tests. */
+/**
+ * Tests the web console in a browser. Twinbox runs in a separate process, because in this JVM the
+ * console would also show the Camel routes of other tests.
+ */
 @Tag("slow")
 class ConsoleInBrowserTest extends TwinboxTest {
 
-  /** Hawtio asks for these to find out that they are not in use. */
+  /** Matches the harmless 404 errors that Hawtio causes when it probes for optional features. */
   private static final String PROBE = ".*/(preset-connections|keycloak/|auth/config).* 404 .*";
 
   private static final Pattern FIRST_STEP = Pattern.compile("from:\\s+id: (\\S+)");
 
-  /** The browser would report the missing picture. */
+  /** Detects unescaped HTML: if a page rendered this tag, the browser would log a missing image. */
   private static final String MARKUP = "<img src=missing>";
 
   private ChromeDriver browser;
 
   @Test
-  void theAddressInTheReadmeLeadsThroughAnIncidentWithoutAnError() throws IOException {
+  void anOperatorCanResolveAnIncidentInTheConsoleWithoutBrowserErrors() throws IOException {
     browser = Chromium.start();
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
       InvoicesSample.addTo(bigQuery, 0);
@@ -74,7 +77,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     }
   }
 
-  /** 3 old dead letters that still fail, and 200 of a bad deploy, which hold back 108 more. */
+  /** Stores 3 dead letters that still fail, 200 that would succeed, and 108 held-back messages. */
   private void storeIncident() {
     jdbc.update(
         """
@@ -86,7 +89,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
         FROM generate_series(1, 311) AS i, CAST(i <= 203 AS int) AS dead, CAST(? AS text) AS markup
         """,
         MARKUP);
-    // The ids of the stored messages are also the keys of other messages.
+    // Make each stored message's id also another message's key, to test ambiguous ids.
     jdbc.update("INSERT INTO transactional_inbox SELECT 'ledger', generate_series(1, 311)");
   }
 
@@ -107,7 +110,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     assertThat(count("twinbox_audit WHERE action = 'inbox_replay'")).isZero();
     commit("200 applied");
     eventually().until(() -> count("effect") == 308);
-    // Until the page has read the failures again, the other group's link may still move.
+    // Wait for the list of failures to reload, or the next link could move while it is pressed.
     see("This group is empty now");
 
     press("All failures");
@@ -203,7 +206,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     press("Close");
   }
 
-  /** Uses a link or a button by keyboard. */
+  /** Presses Enter on the link or button whose label starts with the text. */
   private void press(String text) {
     find(By.xpath("//*[self::a or self::button][starts-with(., '%s')]".formatted(text)))
         .sendKeys(Keys.ENTER);
@@ -238,7 +241,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
             .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
       }
     }
-    // A process that produces at an interval has produce-schedule instead of this route.
+    // With twinbox.produce.interval set, the route produce-schedule replaces produce-ticks.
     steps.remove("(ID: produce-ticks-poll)");
     assertThat(steps).contains("(ID: dead-letter-call)");
     return steps;

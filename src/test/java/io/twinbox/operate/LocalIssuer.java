@@ -26,13 +26,13 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An OpenID Connect issuer on 127.0.0.1, whose page has one link that logs the next person in. */
+/** A mock OpenID Connect issuer on 127.0.0.1, whose login page is a single link. */
 final class LocalIssuer implements AutoCloseable {
 
   static final String CLIENT = "twinbox";
   static final String SECRET = "the-client-secret";
 
-  /** Every secret, code and token that it knows. */
+  /** The client secret and all issued codes and tokens, which must never appear in a log. */
   final List<String> secrets = new CopyOnWriteArrayList<>(List.of(SECRET));
 
   volatile boolean available = true;
@@ -51,7 +51,6 @@ final class LocalIssuer implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** The next login has these claims. */
   void next(Map<String, Object> claims) {
     person = claims;
   }

@@ -18,14 +18,14 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 
-/** The consoles are at localhost and the issuer is at 127.0.0.1: two sites, for cookies. */
+/** Runs the consoles at localhost and the issuer at 127.0.0.1, so that logins are cross-site. */
 @Tag("slow")
 class LoginInBrowserTest extends TwinboxTest {
 
   private ChromeDriver browser;
 
   @Test
-  void peopleLogInAcrossSitesAndASecondConsoleLogsNobodyOut() throws Exception {
+  void crossSiteLoginWorksAndLoggingInToASecondConsoleKeepsTheFirstSession() throws Exception {
     browser = Chromium.start();
     jdbc.execute(
         """
@@ -66,7 +66,7 @@ class LoginInBrowserTest extends TwinboxTest {
       click("Audit trail");
       see("/mia@example.com", "INC-7");
 
-      // To the page, this is an expired session.
+      // Simulate an expired session by deleting the session cookie.
       browser.manage().getCookies().stream()
           .filter(cookie -> cookie.getName().startsWith("JSESSIONID"))
           .forEach(browser.manage()::deleteCookie);

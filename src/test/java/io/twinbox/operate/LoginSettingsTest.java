@@ -23,7 +23,7 @@ import org.springframework.security.oauth2.core.oidc.OidcIdToken;
 import org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 
-/** None of these settings makes a request. */
+/** Tests the console's login settings, without any request to an identity provider. */
 class LoginSettingsTest {
 
   private static final String GOOGLE =
@@ -57,7 +57,7 @@ class LoginSettingsTest {
   }
 
   @Test
-  void theManualsVariablesDescribeAClientOfGoogle() throws IOException {
+  void theVariablesInTheManualConfigureAValidGoogleOauthClient() throws IOException {
     Map<String, Object> variables = new HashMap<>(Map.of("LOGIN_CLIENT_SECRET", "hush"));
     Pattern.compile("- (SPRING_SECURITY_\\w+)=(.*)")
         .matcher(Files.readString(Path.of("docs/operate.md")))
@@ -77,18 +77,18 @@ class LoginSettingsTest {
   }
 
   @Test
-  void theLoginIsOnWithAClientAndPeople() {
+  void personalLoginIsEnabledWhenAnOauthClientAndUsersAreConfigured() {
     assertThat(login(true, GOOGLE, "mia@example.com;\n@example.org,").isOn()).isTrue();
     assertThat(login(true, "", "").isOn()).isFalse();
   }
 
   @Test
-  void theLocalRunIgnoresAFoldersLogin() {
+  void theLocalRunIgnoresLoginSettings() {
     assertThat(login(false, "registration.google.client-id=id", "@example.com").isOn()).isFalse();
   }
 
   @Test
-  void aDomainIncludesOnlyGoogleAccountsThatAnOrganisationManages() {
+  void anAllowedDomainAdmitsOnlyGoogleAccountsThatAnOrganisationManages() {
     People people = new People(List.of("@example.com"), List.of("mia@example.com"));
 
     assertThat(people.admit(google("vic@example.com", "hd")).getName()).startsWith("vic@");

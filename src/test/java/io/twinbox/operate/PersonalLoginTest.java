@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The login with OpenID Connect over HTTP. The process starts while its issuer is unavailable. */
+/** Tests the OpenID Connect login over HTTP. Twinbox starts while the issuer is unavailable. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -118,7 +118,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void withoutTheIssuerEventsMoveAndTheLoginSaysWhyItFails() {
+  void whileTheIssuerIsUnavailableEventsAreAppliedAndTheLoginSaysWhyItFails() {
     assertThat(loginWithoutIssuer.statusCode()).isEqualTo(503);
     assertThat(loginWithoutIssuer.body()).contains("issuer may be unavailable");
     assertThat(twinbox.output()).containsPattern("`acme` cannot begin.*" + issuer.url());
@@ -131,7 +131,7 @@ class PersonalLoginTest extends TwinboxTest {
     "Mia@Example.com, false",
     "kim@example.org, false"
   })
-  void anAddressOrItsDomainGivesTheRoleInAnyCase(String address, boolean viewOnly) {
+  void rolesAreAssignedByEmailAddressOrDomainIgnoringCase(String address, boolean viewOnly) {
     Browser person = loggedIn(address);
 
     assertThat(person.describe().get("viewOnly").asBoolean()).isEqualTo(viewOnly);
@@ -150,7 +150,8 @@ class PersonalLoginTest extends TwinboxTest {
     "mia@example.com, false, does not say that mia@example.com is verified",
     "mia@example.com, , does not say that mia@example.com is verified"
   })
-  void everybodyElseIsRefusedAndToldWhy(String address, Boolean verified, String why) {
+  void anUnlistedOrUnverifiedEmailAddressIsRejectedWithTheReason(
+      String address, Boolean verified, String why) {
     Map<String, Object> claims = new HashMap<>();
     claims.put("email", address);
     claims.put("email_verified", verified);
@@ -164,7 +165,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void anAddressThatEntraIdHasVerifiedCounts() {
+  void anEmailAddressThatEntraIdHasVerifiedIsAccepted() {
     Browser person = new Browser();
 
     person.logIn(Map.of("email", OPERATOR, "xms_edov", true));
@@ -184,7 +185,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void theAuditTrailHasTheAddressWhateverTheCallerSays() {
+  void theAuditTrailRecordsTheLoggedInUserEvenIfTheRequestNamesAnother() {
     String id = put("looked at").toString();
     Browser mia = loggedIn(OPERATOR);
 
@@ -197,7 +198,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void aViewerRunsWhatOnlyReadsAndIsRefusedEveryOtherOperation() {
+  void aViewerCanRunOnlyReadOnlyOperations() {
     String id = put("not for viewers").toString();
     Map<String, String> values =
         Map.of("id", id, "ids", id, "for", id, "group", "group-0", "repair", "1", "reason", "why");
@@ -228,7 +229,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void aViewerIsRefusedEachWayThroughJolokia() {
+  void aViewerCannotChangeAnythingThroughJolokia() {
     Browser vic = loggedIn(VIEWER);
     String route = vic.search("org.apache.camel:type=routes,name=\"dispatch\",*").get(0).asText();
     String context = vic.search("org.apache.camel:type=context,*").get(0).asText();
@@ -259,7 +260,7 @@ class PersonalLoginTest extends TwinboxTest {
       assertThat(vic.get(path.replaceFirst("/$", "") + "/exec/io.twinbox:type=Operations/wipe"))
           .matches(link -> link.statusCode() == 403 || link.body().contains("\"status\":403"));
     }
-    // Jolokia applies no policy to notifications, but has no backend that would deliver any.
+    // Jolokia's access policy does not cover notifications, so check that none can be delivered.
     assertThat(vic.value(Map.of("type", "notification", "command", "register")).get("backend"))
         .isEmpty();
     assertThat(vic.post(JOLOKIA, requests.get(0)).body()).contains(REFUSAL);
@@ -271,7 +272,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void aViewerReadsNoSecret() {
+  void aViewerCannotReadSecretsThroughJmx() {
     Browser vic = loggedIn(VIEWER);
     String context = vic.search("org.apache.camel:type=context,*").get(0).asText();
     List<Map<String, Object>> requests =
@@ -290,7 +291,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void otherEndpointsAreOnlyForOperators() {
+  void theEnvAndLoggersEndpointsAreOnlyForOperators() {
     Browser vic = loggedIn(VIEWER);
     Map<String, String> level = Map.of("configuredLevel", "INFO");
 
@@ -380,7 +381,6 @@ class PersonalLoginTest extends TwinboxTest {
     }
   }
 
-  /** Keeps cookies, and follows no redirect by itself. */
   private class Browser {
     final CookieManager cookies = new CookieManager();
     final Map<String, String> headers = new HashMap<>();

@@ -11,10 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** The statements of retention, for several topics in one database. */
+/** Tests the SQL that deletes expired payloads, with several topics in one database. */
 class RetentionTest extends TwinboxTest {
 
-  /** One round of the route retention. */
   private void maintain(String topic, String consumer, String retention) {
     for (String file : List.of("record-retention", "erase-discarded", "delete-payloads")) {
       jdbc.execute(
@@ -86,7 +85,7 @@ class RetentionTest extends TwinboxTest {
   }
 
   @Test
-  void theLongestRetentionOfATopicsConsumersCounts() {
+  void payloadsAreKeptForTheLongestRetentionAmongATopicsConsumers() {
     publishDaysAgo("orders", 5);
 
     maintain("orders", "charges", "31d");
@@ -99,7 +98,7 @@ class RetentionTest extends TwinboxTest {
   }
 
   @Test
-  void rowsThatNoMaintainDeletesAreOverdue() {
+  void expiredRowsThatNoProcessDeletesAreReportedAsOverdue() {
     maintain("stopped", "", "7d");
     publishDaysAgo("stopped", 10);
     publishDaysAgo("forgotten", 40);
@@ -115,7 +114,7 @@ class RetentionTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void theGroupsOfAResultOfReconcileAreErasedAlthoughNoOtherRunFollows() {
+  void theExampleRowsOfAnOldReconcileResultAreErasedEvenIfReconcileNeverRunsAgain() {
     jdbc.execute(
         """
         INSERT INTO reconcile_result

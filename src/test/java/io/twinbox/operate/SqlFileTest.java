@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The header of an operation or a metric, as people write it. */
 class SqlFileTest {
 
   @TempDir Path topicDir;
@@ -34,7 +33,8 @@ class SqlFileTest {
             + "-- @limit = 20 At most\n\n"
             + "-- About the statement\n"
       })
-  void describesItsParameters(String header) throws IOException {
+  void theDescriptionAndParametersAreReadFromAnyStyleOfHeaderComment(String header)
+      throws IOException {
     SqlFile file = read(header + "SELECT ';' /* it */ ; -- the end\n");
 
     assertThat(file.mistake()).isNull();
@@ -73,8 +73,8 @@ class SqlFileTest {
             + " `-- @customer  What it is` to the comment at the top.",
         "@yes Whether | :yes | 2: the name `yes` is taken. Choose another one.",
       })
-  void aNameThatCannotBeUsedIsReported(String parameter, String select, String message)
-      throws IOException {
+  void anInvalidUndeclaredOrReservedParameterNameIsReported(
+      String parameter, String select, String message) throws IOException {
     assertThat(read("-- Lists orders.\n-- %s\nSELECT %s".formatted(parameter, select)).mistake())
         .hasToString(topicDir + "/orders.operation.sql:" + message);
   }

@@ -19,7 +19,7 @@ import org.springframework.core.env.StandardEnvironment;
 
 class StructuredLogTest {
 
-  /** Cloud Logging reads {@code severity}, and makes an entry of each line. */
+  /** Cloud Logging makes an entry of each line, so an error must be one line with a severity. */
   @Test
   void anErrorInKubernetesIsOneEntryWithItsSeverityAndStackTrace() throws Exception {
     StandardEnvironment environment = new StandardEnvironment();

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Follows docs/change-your-tables.md. */
 @Tag("slow")
 class ChangeYourTablesTest extends TwinboxTest {
 
@@ -34,7 +33,8 @@ class ChangeYourTablesTest extends TwinboxTest {
   }
 
   @Test
-  void anEditedHandlerWaitsVisiblyUntilFlywayHasAddedItsColumn() throws Exception {
+  void theOverviewReportsThatTheOldHandlerRunsUntilFlywayAddsTheNewHandlersColumn()
+      throws Exception {
     Path project = topicDir.resolve("events");
     twinbox("init", project.toString(), "--topic=orders", "--consumer=billing");
     Path consumer = project.resolve("topics/orders/billing");

@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The example of docs/subscribe-without-twinbox.md. */
+/** The example subscriber that docs/subscribe-without-twinbox.md shows. */
 record LoyaltySubscriber(JdbcTemplate jdbc, TransactionTemplate transaction)
     implements MessageReceiver {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs docs/subscribe-without-twinbox.md, with Google's client. */
+/** Tests the example in docs/subscribe-without-twinbox.md with Google's Pub/Sub client. */
 @Tag("slow")
 class LoyaltySubscriberTest extends TwinboxTest {
 

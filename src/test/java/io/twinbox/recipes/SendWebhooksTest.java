@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Runs docs/send-webhooks.md against partners on this machine. */
+/** Tests the example in docs/send-webhooks.md against local mock webhook receivers. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class SendWebhooksTest extends TwinboxTest {
@@ -53,7 +53,7 @@ class SendWebhooksTest extends TwinboxTest {
   }
 
   private void startWith(String call) throws IOException {
-    // The partners of this test have no certificates.
+    // The mock receivers have no TLS certificates, so drop the constraint that requires https.
     jdbc.execute("ALTER TABLE partner DROP CONSTRAINT partner_url_check");
     topicFile("call.camel.yaml", call.replace("partner.invalid", host(refusing)));
     createTopicAndSubscription(true);

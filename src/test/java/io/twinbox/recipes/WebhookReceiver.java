@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The example of docs/emit-from-a-service.md. The profile keeps it out of Twinbox's own pods. */
+/** The example in docs/emit-from-a-service.md. The profile stops Twinbox from loading this bean. */
 @RestController
 @Profile("webhook-receiver")
 record WebhookReceiver(JdbcTemplate jdbc, ObjectMapper json, String secret) {

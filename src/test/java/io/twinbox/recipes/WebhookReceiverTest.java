@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 
-/** Runs docs/emit-from-a-service.md, as a user that has only the role which the page grants. */
+/** Tests the examples in docs/emit-from-a-service.md with only the database role granted there. */
 @Tag("slow")
 class WebhookReceiverTest extends TwinboxTest {
 
@@ -71,7 +71,7 @@ class WebhookReceiverTest extends TwinboxTest {
   }
 
   @Test
-  void aRepeatedWebhookIsOneEvent() throws Exception {
+  void aWebhookReceivedTwiceEmitsOneEvent() throws Exception {
     assertThat(send(EVENT, SECRET)).isEqualTo(200);
     assertThat(send(EVENT, SECRET)).isEqualTo(200);
     assertThat(count("produce_changed")).isZero();
@@ -86,7 +86,7 @@ class WebhookReceiverTest extends TwinboxTest {
   }
 
   @Test
-  void aWebhookThatIsNotSavedIsNotConfirmed() throws Exception {
+  void aWebhookThatIsNotSavedGetsNoSuccessResponse() throws Exception {
     assertThat(send(EVENT, "another secret")).isEqualTo(401);
     assertThat(send(EVENT.replace("\"evt_1\"", "null"), SECRET)).isEqualTo(400);
     connection.close();

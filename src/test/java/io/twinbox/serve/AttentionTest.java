@@ -25,7 +25,7 @@ class AttentionTest {
   }
 
   @Test
-  void aDelayNeedsAPersonAfterHalfAnHourWithoutABreak() {
+  void healthIsDownAfterADelayHasLastedHalfAnHour() {
     assertThat(after(0, delayed("waiting"))).isEqualTo(Status.UP);
     assertThat(after(29, delayed("failing"))).isEqualTo(Status.UP);
     assertThat(after(1, delayed("waiting"))).isEqualTo(Status.DOWN);
@@ -34,7 +34,7 @@ class AttentionTest {
   }
 
   @Test
-  void anOldSampleIsNoGoodNews() {
+  void healthIsDownIfTheLastStatusUpdateIsMissingOrStale() {
     assertThat(attention.health().getStatus()).isEqualTo(Status.DOWN);
     assertThat(after(0)).isEqualTo(Status.UP);
 

@@ -8,9 +8,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The files of a project with three topics and four consumers. The ledger has the query and the
- * handler of topics/invoices. The other consumers note each payload in the table applied, the
- * warehouse passes it on to the topic stock, and payments and mail also make a call.
+ * The files of a project with three topics and four consumers. The consumer "ledger" uses the query
+ * and handler of topics/invoices. The other three insert each payload into the table "applied". In
+ * addition, "warehouse" emits to the topic "stock", and "payments" and "mail" call a service.
  */
 public record SampleProject(Path root) {
 

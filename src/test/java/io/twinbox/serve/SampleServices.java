@@ -18,7 +18,6 @@ import java.util.Map;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Everything that the {@link SampleProject} connects to. */
 public final class SampleServices implements AutoCloseable {
 
   private static final String PROJECT = "promises";
@@ -46,7 +45,7 @@ public final class SampleServices implements AutoCloseable {
     variables.put("SERVER_ADDRESS", "127.0.0.1");
     variables.put("GOOGLE_CLOUD_PROJECT", PROJECT);
     variables.put("PUBSUB_EMULATOR_HOST", pubSub.endpoint());
-    // Tests that run a query replace it. No client may look for Google's own service.
+    // This dummy host keeps clients away from the real BigQuery. Tests with a query override it.
     variables.put("BIGQUERY_EMULATOR_HOST", provider.url());
     variables.put("SPRING_DATASOURCE_USERNAME", LocalPostgres.USER);
     variables.put("SPRING_DATASOURCE_PASSWORD", LocalPostgres.PASSWORD);
@@ -63,7 +62,6 @@ public final class SampleServices implements AutoCloseable {
     variables.put("SPRING_DATASOURCE_URL", url);
   }
 
-  /** Emits the orders with these numbers, under 20 ordering keys. */
   public void order(int first, int last) {
     jdbc.queryForList(
         "SELECT outbox_put('orders', jsonb_build_object('n', n, 'key', n % 20), '{}', CAST(n % 20 AS text), event_key => 'order ' || n) FROM generate_series(?, ?) AS n",

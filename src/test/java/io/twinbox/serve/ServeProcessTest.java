@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Real processes of serve, on a PostgreSQL server that the test may crash. */
+/** Runs {@code serve} in real processes, on a PostgreSQL server that the tests may crash. */
 class ServeProcessTest {
 
   private final LocalPostgres postgres = LocalPostgres.start();
@@ -73,7 +73,7 @@ class ServeProcessTest {
     process.exitCode();
   }
 
-  /** Does something while there is a backlog, and while calls wait for their responses. */
+  /** Injects the fault while there is a backlog and calls are waiting for their responses. */
   private void underLoad(Runnable fault) {
     int requests = services.provider.requests().size();
     services.provider.hold();
@@ -82,7 +82,7 @@ class ServeProcessTest {
     eventually().until(() -> services.provider.requests().size() > requests);
     fault.run();
     services.provider.release();
-    // Otherwise the messages of a killed process would come back only after a minute.
+    // Expire the leases, or a killed process's messages would be redelivered only after a minute.
     services.pubSub.expireLeases();
   }
 
@@ -108,7 +108,7 @@ class ServeProcessTest {
         .isEqualTo(2L * orders);
   }
 
-  /** PostgreSQL ends all sessions, and recovers from its log. */
+  /** Kills the checkpointer, so that PostgreSQL ends all sessions and runs crash recovery. */
   private void crashPostgres() {
     String checkpointer = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
     long pid = services.jdbc.queryForObject(checkpointer, Long.class);
@@ -202,7 +202,7 @@ class ServeProcessTest {
                         "key-of-PAYMENTS"))
             .ready();
     TwinboxProcess rest = serve("topics/invoices,topics/orders/payments").ready();
-    // A kill leaves calls open, which the other kind of process must recognise as its own.
+    // Killing `serve` leaves unfinished calls, which the consumer's own process must continue.
     underLoad(whole::kill9);
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
@@ -241,7 +241,7 @@ class ServeProcessTest {
         });
     instance.exitCode();
 
-    // Each of two consumers can have had one call in flight for each of the 20 ordering keys.
+    // At most 40 calls were in flight: one for each of 20 ordering keys in each of 2 consumers.
     assertThat(services.count("applied WHERE consumer <> 'warehouse'"))
         .isBetween(1L, 40L)
         .isEqualTo(services.provider.requests().size());

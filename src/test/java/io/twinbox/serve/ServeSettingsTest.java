@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 import picocli.CommandLine;
 
-/** What serve decides before it connects to anything. */
 class ServeSettingsTest {
 
   @TempDir private Path root;
@@ -57,7 +56,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void aVariableGoesOnlyToTheFolderWithTheLongestPrefix() throws IOException {
+  void anEnvironmentVariableAppliesOnlyToTheFolderWhoseNameIsItsLongestPrefix() throws IOException {
     project.set("orders/eu", "twinbox.consumer=orders-eu");
     FolderSettings settings =
         new FolderSettings(folders(), Map.of("ORDERS_EU_PROVIDER_KEY", "secret"), Map.of());
@@ -84,7 +83,7 @@ class ServeSettingsTest {
       none                       | ?sslBundle=bank                            |                     | SPRING_SSL_BUNDLE_PEM_BANK_KEYSTORE_PRIVATEKEY
       none                       | ?sslBundle={{bundle}}                      | bundle=bank         | SPRING_SSL_BUNDLE_JKS_BANK_KEYSTORE_PASSWORD
       """)
-  void twoCallsMayNotReadTheSameVariable(
+  void twoConsumersMayNotReadASecretFromTheSameEnvironmentVariable(
       String header, String options, String setting, String variable) throws IOException {
     for (String folder : List.of("orders/payments", "stock/mail")) {
       project.set(folder, "provider.url=https://example.com\n" + Objects.toString(setting, ""));
@@ -101,8 +100,8 @@ class ServeSettingsTest {
   }
 
   @Test
-  void eachCallNeedsItsOwnMountedFile(@TempDir Path first, @TempDir Path second)
-      throws IOException {
+  void twoConsumersMayNotReadASecretFromTheSameMountedFile(
+      @TempDir Path first, @TempDir Path second) throws IOException {
     Files.writeString(first.resolve("provider.key"), "a");
     Files.writeString(second.resolve("provider.key"), "b");
     String forAll = "SPRING_CONFIG_IMPORT=configtree:%s/".formatted(first);
@@ -114,7 +113,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void twoConsumersCanShareAKeyOnPurpose() {
+  void twoConsumersCanShareAnApiKeyIfEachIsExplicitlyGivenIt() {
     assertThat(
             sharedSecrets(
                 "PROVIDER_URL= KEY=a MAIL_PROVIDER_KEY=${KEY} PAYMENTS_PROVIDER_KEY=${KEY}"))
@@ -122,7 +121,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void aCallThatWouldMissItsOwnVariableIsRefused() throws IOException {
+  void aCallRouteThatWouldIgnoreItsConsumersPrefixedVariableIsRejected() throws IOException {
     project.write(
         "stock/mail/call.camel.yaml",
         SampleProject.CALL.replace("properties:provider.key", "env.TOKEN"));
@@ -145,8 +144,8 @@ class ServeSettingsTest {
       LEDGER_SPRING_DATASOURCE_URL=other   | one database
       WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
       """)
-  void aMistakenVariableIsRefusedEvenIfAFolderIsBrokenAndLeftOut(String variable, String error)
-      throws IOException {
+  void anInvalidEnvironmentVariableIsReportedEvenIfAnExcludedFolderIsBroken(
+      String variable, String error) throws IOException {
     project.set("warehouse", "topic.name=warehouse");
     project.write("stock/mail/call.camel.yaml", SampleProject.CALL + "]");
 
@@ -176,7 +175,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void noFolderTakesOverWhatIsLeftOut() {
+  void workExcludedWithTheWithoutOptionIsNotAssignedToAnotherFolder() {
     assertThat(
             without(
                 "produce",
@@ -199,12 +198,12 @@ class ServeSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"consumer", "topics/order", "topics/orders:publish", "topics"})
-  void aMisspeltPartOrTheWholeProjectCannotBeLeftOut(String part) {
+  void theWithoutOptionRejectsAnUnknownNameAndTheWholeProject(String part) {
     assertThatThrownBy(() -> without(part)).hasMessageStartingWith("--without");
   }
 
   @Test
-  void consumersShareTheConnectionsThatTopicsAndReconcileDoNotNeed() {
+  void databaseConnectionsAreReservedForTopicsAndReconcileAndConsumersShareTheRest() {
     Map<Folder, List<String>> routes = RouteSets.without(List.of(), root, folders());
 
     assertThat(Connections.divide(45, routes, folder -> 12).values())

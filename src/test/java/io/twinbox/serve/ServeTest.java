@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the service in this JVM, without the topic that needs BigQuery. */
+/** Runs {@code serve} in this JVM on the sample project, except its topic that needs BigQuery. */
 @Tag("slow")
 class ServeTest {
 
@@ -60,7 +60,7 @@ class ServeTest {
   }
 
   @Test
-  void onePortCoversAllFoldersAndEachCallSendsItsOwnKey() throws Exception {
+  void onePortServesTheMetricsOfAllFoldersAndEachConsumerSendsItsOwnApiKey() throws Exception {
     services.order(1, 1);
     start();
     eventually().until(() -> services.count("applied") == 3);
@@ -79,7 +79,8 @@ class ServeTest {
   }
 
   @Test
-  void theUptimePathReportsALongPauseAndADeadLetterButNamesThemOnlyToALogin() throws Exception {
+  void theHealthEndpointReportsLongPausesAndDeadLettersButShowsDetailsOnlyAfterLogin()
+      throws Exception {
     start();
     services.jdbc.queryForList("SELECT twinbox_pause('consume', 'payments', 'INC-7')");
     service.sample();
@@ -117,7 +118,7 @@ class ServeTest {
   }
 
   @Test
-  void whileAConsumerDoesNotFitTheDatabaseTheOthersWorkAndTheProcessIsNotReady() throws Exception {
+  void whileOneConsumersTableIsMissingOtherConsumersWorkAndTheProcessIsNotReady() throws Exception {
     project.write("stock/mail/apply.sql", "INSERT INTO sent VALUES (1)");
     services.order(1, 1);
     start();

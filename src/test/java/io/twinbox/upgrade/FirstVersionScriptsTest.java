@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** What operators of 0.1.0 have in scripts, as its docs show it. */
+/** Checks that operators' scripts can still use the SQL that the manual of 0.1.0 documented. */
 @Tag("slow")
 class FirstVersionScriptsTest {
 
@@ -21,7 +21,6 @@ class FirstVersionScriptsTest {
     jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
   }
 
-  /** One published event, three dead ones and two dead letters, one of them without a key. */
   @BeforeEach
   void fillTables() {
     jdbc.execute(
@@ -64,7 +63,7 @@ class FirstVersionScriptsTest {
           length(old_value) FROM produce_watermark_set('invoices', 'billing', 'TIMESTAMP', '2026-01-02T00:00:00Z', 'mia', 'late') | 27
           bytes_today FROM produce_watermark_status WHERE type = 'TIMESTAMP' AND value LIKE '2026-%Z'         | 0
           """)
-  void worksUnchanged(String query, long result) {
+  void aQueryDocumentedForTheFirstVersionStillWorks(String query, long result) {
     assertThat(jdbc.queryForObject("SELECT " + query, Long.class)).isEqualTo(result);
   }
 }

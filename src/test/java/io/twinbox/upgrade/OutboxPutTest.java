@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.StatementCallback;
 
-/** {@code outbox_put} accepts what services of any version and driver pass. */
 @Tag("slow")
 class OutboxPutTest {
 
@@ -93,7 +92,7 @@ class OutboxPutTest {
     }
   }
 
-  /** Drivers encode a map only for a parameter that PostgreSQL describes as jsonb. */
+  /** Drivers can pass a map only to a jsonb parameter, so the script must make attributes jsonb. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theOptionalScriptLetsDriversPassMapsAndStrings(boolean beforeTheUpgrade) throws IOException {
@@ -141,7 +140,7 @@ class OutboxPutTest {
       for (int i = 0; i < parameters.length; i++) {
         put.setObject(i + 1, parameters[i]);
       }
-      // The driver prepares a statement on the server after five executions.
+      // Execute six times, because the driver switches to a server-side statement after five.
       for (int i = 0; i < 6; i++) {
         put.execute();
       }
@@ -149,7 +148,7 @@ class OutboxPutTest {
   }
 
   @Test
-  void attributesThatAreNullAreNotSentFromADirectInsertEither() {
+  void nullAttributesAreDroppedEvenOnADirectInsertIntoTheOutbox() {
     jdbc.execute(
         "INSERT INTO pubsub_outbox (topic_name, payload, attributes) VALUES ('orders', 'x', '{\"type\": \"a\", \"note\": null}')");
 

@@ -33,14 +33,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/**
- * Opens the databases that released versions have written. Their dumps have rows in every state.
- */
+/** Upgrades database dumps that released versions wrote. The dumps have rows in every state. */
 @Tag("slow")
 class ReleasedDatabasesTest extends TwinboxTest {
 
   private static final String[] INVOICES = {
-    // The dumps get older every day.
+    // The dumps get older every day, so use a retention that never deletes their payloads.
     "twinbox.maintain.payload-retention=36500d",
     "twinbox.topic-dir=topics/invoices",
     "topic.name=invoices",
@@ -68,11 +66,11 @@ class ReleasedDatabasesTest extends TwinboxTest {
       statement.execute(
           Files.readString(Path.of("src/test/resources/released/%s.sql".formatted(version))));
     }
-    // The released processes read a subscription of another project.
+    // The dump ties its consumers to subscriptions of another Google project, so delete the ties.
     if (count("pg_tables WHERE tablename = 'transactional_inbox_consumer'") > 0) {
       jdbc.execute("TRUNCATE transactional_inbox_consumer");
     }
-    // It is meant to be the same database, not a copy that is held.
+    // Clear the database's recorded identity, or Twinbox would detect a restore and stop working.
     if (count("pg_tables WHERE tablename = 'twinbox_database'") > 0) {
       jdbc.execute("TRUNCATE twinbox_database");
     }
@@ -94,8 +92,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "09c7eec, SELECT id FROM inbox_dead, 5",
     "847d666, SELECT id FROM inbox_dead, 6"
   })
-  void nothingIsLostPublishedAgainOrAppliedAgain(String version, String deadLetters, int behindDead)
-      throws Exception {
+  void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
+      String version, String deadLetters, int behindDead) throws Exception {
     restore(version);
     Map<String, String> events = events();
     List<Map<String, Object>> known =
@@ -115,13 +113,13 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT id FROM inbox_dead ORDER BY 1", Long.class))
         .isEqualTo(dead);
     assertThat(count("twinbox_audit")).isEqualTo(repairs);
-    // Each dump has a changed row, which must not page anybody.
+    // Each dump has an old changed row, which must count as accepted so that it raises no alert.
     assertThat(
             jdbc.queryForList(
                 "SELECT accepted_hash = payload_hash FROM produce_changed", Boolean.class))
         .containsOnly(true);
 
-    // BigQuery still has the rows that were read, and a new one.
+    // Fill BigQuery with the rows that the released version has already read, and one new row.
     pubSub.createTopic(PROJECT, "invoices");
     pubSub.createSubscription(PROJECT, "invoices-ledger", "invoices");
     try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
@@ -149,7 +147,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           .untilAsserted(() -> assertThat(count("ledger_entry WHERE event_id = 'BQ-new'")).isOne());
     }
 
-    // Events with an ordering key wait for a dead one.
+    // All events must get published, except those behind a dead event with the same ordering key.
     List<String> queued =
         events.entrySet().stream()
             .filter(event -> event.getValue().equals("queued"))
@@ -167,7 +165,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
         .doesNotHaveDuplicates()
         .allMatch(id -> queued.contains(id) || !events.containsKey(id));
 
-    // Everything is delivered once more.
+    // Republish all events, and check that none is applied twice.
     eventually()
         .until(
             () -> pubSub.stats().backlog("projects/promises/subscriptions/invoices-ledger") == 0);
@@ -186,7 +184,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(count("ledger_entry")).isEqualTo(applied);
   }
 
-  /** The header of 0571087.sql says what each message has been through. */
+  /** The comment at the top of the dump 0571087.sql describes the messages that this test uses. */
   @Test
   void callsThatWereMadeAreNotMadeAgain() throws Exception {
     restore("0571087");
@@ -230,7 +228,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(count("charge WHERE charge_id IN ('ch_7', 'ch_found')")).isEqualTo(2);
   }
 
-  /** The header of f522c4a.sql says what each message has been through. */
+  /** The comment at the top of the dump f522c4a.sql describes the messages that this test uses. */
   @Test
   void aCallWhoseOutcomeIsUnknownIsRepeatedWithItsKey() throws Exception {
     restore("f522c4a");
@@ -303,7 +301,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void aStoredHistoryStillTakesEffectWithoutCalls() throws Exception {
+  void pastEventsThatAnEarlierVersionStoredWithWaivedCallsAreAppliedWithoutCalls()
+      throws Exception {
     restore("55a1fdc");
     createTopicAndSubscription(true);
     topicFile(
@@ -333,7 +332,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(count("pubsub_outbox_queue")).isZero();
   }
 
-  /** Every event, with a state that does not depend on the time. */
+  /** Returns each event's state by id. States that change with time are all mapped to "queued". */
   private Map<String, String> events() {
     Map<String, String> events = new TreeMap<>();
     jdbc.query(
@@ -397,7 +396,10 @@ class ReleasedDatabasesTest extends TwinboxTest {
     }
   }
 
-  /** Services lock the outbox before the queue, and dispatch locks the queue before the outbox. */
+  /**
+   * Services lock the outbox table before the queue table, and dispatch locks them in the opposite
+   * order, so a migration that needs both locks could deadlock.
+   */
   @Test
   void theMigrationsGetTheirLocksWhileServicesAndDispatchAreBusy() throws Exception {
     restore("f522c4a");
@@ -433,13 +435,14 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void servicesAndOldPodsGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
+  void servicesAndOldPodsKeepWorkingDuringTheUpgradeFromTheFirstVersion() throws Exception {
     upgradeTheFirstVersion(3, "; SELECT pg_sleep(0.02)");
   }
 
   @Test
   @Tag("long")
-  void servicesAtFullSpeedGoOnDuringTheUpgradeFromTheFirstVersion() throws Exception {
+  void servicesEmittingAtFullSpeedKeepWorkingDuringTheUpgradeFromTheFirstVersion()
+      throws Exception {
     upgradeTheFirstVersion(6, "");
   }
 
@@ -463,7 +466,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
                   count(
                           "pg_locks WHERE NOT granted AND relation = to_regclass('pubsub_outbox_due')")
                       > 0);
-      // The upgrade has locked this table, and waits for the other one.
+      // Provoke a deadlock: the upgrade has locked pubsub_outbox, and waits for pubsub_outbox_due.
       statement.execute("SELECT count(*) FROM pubsub_outbox");
       pod.commit();
       upgrade.join();
@@ -478,7 +481,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
         .isEqualTo(emitted);
   }
 
-  /** One connection for each service, as in a pool. Any error fails the test. */
+  /** Emits events on one connection until the upgrade ends. Any error fails the test. */
   private int emit(int service, String otherWork) {
     String sql =
         switch (service % 3) {
@@ -505,7 +508,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void theUpgradeFromTheFirstVersionLeadsToTheSameTables() throws Exception {
+  void upgradingTheFirstVersionGivesTheSameTablesAsAFreshInstall() throws Exception {
     List<String> tables = tables();
     restore("24832b8");
 

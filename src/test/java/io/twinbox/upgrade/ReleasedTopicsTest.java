@@ -18,13 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** What people wrote for a released version works unchanged. */
 @Tag("slow")
 class ReleasedTopicsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"24832b8", "aaee968"})
-  void aTopicFolderRuns(String version) throws Exception {
+  void aTopicFolderOfAReleasedVersionRunsUnchanged(String version) throws Exception {
     jdbc.execute(Files.readString(Path.of("topics/invoices/business-tables.sql")));
     pubSub.createTopic(PROJECT, "invoices");
     pubSub.createSubscription(PROJECT, "invoices-ledger", "invoices");

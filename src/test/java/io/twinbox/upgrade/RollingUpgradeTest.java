@@ -31,18 +31,15 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.FileSystemUtils;
 
-/**
- * Processes of a released version and of this one work side by side, during a rollout and a
- * rollback.
- */
+/** Runs a released version and the current version side by side, in a rollout and a rollback. */
 class RollingUpgradeTest extends TwinboxTest {
 
   private static final String LAST_RELEASE = "847d666";
 
-  /** How many invoices are under way. */
+  /** The number of invoices that the test keeps emitted but not yet charged. */
   private static final int BACKLOG = 200;
 
-  /** The service stops here, or it would keep both processors busy while a pod starts. */
+  /** Caps the emitted invoices, so that the load does not occupy both CPUs while a pod starts. */
   private volatile long maxInvoices = BACKLOG;
 
   private static Path jar(String commit) throws Exception {
@@ -53,7 +50,7 @@ class RollingUpgradeTest extends TwinboxTest {
           run("git", "clone", "-q", "--shared", ".", source.toString())
               && run("git", "-C", source.toString(), "checkout", "-q", commit),
           "git does not have the released version here");
-      // The linter of 0.3.0 and 0.4.0 fails if the tests are not compiled.
+      // Skip the linter (antrun), because in 0.3.0 and 0.4.0 it fails without compiled tests.
       assertThat(
               run(
                   "mvn",
@@ -86,7 +83,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void eachEventTakesEffectOnceWhileVersionsChangeInBothDirections() throws Exception {
+  void eachEventIsAppliedOnceDuringARolloutAndARollback() throws Exception {
     Path jar = jar("aaee968");
     useEmptyDatabase("rolling");
     jdbc.execute(
@@ -109,13 +106,13 @@ class RollingUpgradeTest extends TwinboxTest {
         stop(released);
         awaitNewEffects();
 
-        // The rollback runs the migration job of the released version, too.
+        // Roll back by starting the released version, which also runs its own migrations again.
         released = released(jar, Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "2"));
         awaitNewEffects();
         current.sigterm();
         current.exitCode();
       }
-      // docs/upgrade-from-early-versions.md has this statement for a rollback.
+      // Run the statement that docs/upgrade-from-early-versions.md prescribes for a rollback.
       jdbc.execute(
           """
           UPDATE transactional_inbox_dead_letter
@@ -142,21 +139,20 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void eachEventIsChargedOnceAndInOrderBesideTheLastRelease() throws Exception {
+  void eachEventIsChargedOnceAndInOrderWhileTheLastReleaseRunsAlongside() throws Exception {
     rollOutAndBack(LAST_RELEASE, 50);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", "09c7eec", LAST_RELEASE})
   @Tag("long")
-  void eachEventIsChargedOnceAndInOrderWhileVersionsChangeInBothDirections(String version)
-      throws Exception {
+  void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback(String version) throws Exception {
     rollOutAndBack(version, 300);
   }
 
   @Test
   @Tag("long")
-  void aScheduledEventWaitsForANewDispatchAndAnOldConsumerTakesIt() throws Exception {
+  void onlyTheNewVersionPublishesAScheduledEventButAnOldConsumerCanApplyIt() throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
         "SELECT outbox_schedule('orders', 'scheduled', event_key => 'a', due_at => now())");
@@ -177,7 +173,8 @@ class RollingUpgradeTest extends TwinboxTest {
     FileSystemUtils.copyRecursively(
         Path.of("src/test/resources/released/0571087-charges"), topicDir);
     jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
-    // Some handlers fail after their calls, so that each version finds responses of the other.
+    // Make 3% of handler runs fail after the call, so that each version has to read responses that
+    // the other version stored.
     jdbc.execute(
         "ALTER TABLE charge ADD seq bigint GENERATED ALWAYS AS IDENTITY, ADD CHECK (random() > 0.03)");
     createTopicAndSubscription(true);
@@ -196,7 +193,7 @@ class RollingUpgradeTest extends TwinboxTest {
             start("dispatch,consume", "provider.url=" + provider.url(), "provider.key=secret");
         awaitNewCharges(chargesPerStep);
         stop(released);
-        // What was on its way to a pod that has stopped would wait for a minute.
+        // Expire the leases, or messages sent to the stopped pod would wait for a minute.
         pubSub.expireLeases();
         awaitNewCharges(chargesPerStep);
         released = released(jar, calls);
@@ -230,7 +227,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void neitherVersionRepeatsTheOthersOpenCallWithOtherValues() throws Exception {
+  void neitherVersionRetriesTheOtherVersionsUnfinishedCallWithADifferentBody() throws Exception {
     Path jar = jar("55a1fdc");
     useEmptyDatabase("rolling_lookups");
     jdbc.execute("CREATE TABLE effect (what text); CREATE TABLE debt AS SELECT 500 AS total");
@@ -263,7 +260,7 @@ class RollingUpgradeTest extends TwinboxTest {
       eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%call-answer%'") == 2);
       stop(released);
 
-      // The version that began a call can still finish it.
+      // After upgrading again, the new version must be able to finish the call that it began.
       provider.answerWith(request -> null);
       start("consume");
       jdbc.execute("SELECT inbox_replay(array_agg(id), 'upgraded again') FROM inbox_dead");
@@ -275,7 +272,8 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void openCallsOfTheLastReleaseGoOnAfterAnUpgradeButNotAfterAFailover() throws Exception {
+  void unfinishedCallsOfTheLastReleaseAreRetriedAfterAnUpgradeButNotAtANewServiceUrl()
+      throws Exception {
     useEmptyDatabase("rolling_settings");
     jdbc.execute("CREATE TABLE effect (what text)");
     createTopicAndSubscription();
@@ -307,7 +305,7 @@ class RollingUpgradeTest extends TwinboxTest {
     eventually().until(() -> count("inbox_message WHERE key = '%s'".formatted(key)) == 1);
   }
 
-  /** An invoice's total is its customer's number. */
+  /** Emits invoices whose total is the customer's number, so that charges sort by customer. */
   private int emitInvoices(AtomicBoolean done) {
     int emitted = 0;
     while (!done.get()) {
@@ -334,7 +332,6 @@ class RollingUpgradeTest extends TwinboxTest {
     return (number % 10 == 0 ? "bad " : "good ") + number;
   }
 
-  /** A service of the released version. */
   private int emit(AtomicBoolean done) {
     eventually().ignoreExceptions().until(() -> count("pubsub_outbox") == 0);
     int number = 0;

@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 class SchemaTest extends TwinboxTest {
 
-  /** Databases have these migrations. Write the next one instead of changing them. */
+  /** Users have applied the released migrations, so add a new one instead of editing them. */
   @Test
   void releasedMigrationsNeverChange() {
     Map<String, Integer> checksums =
@@ -83,9 +83,9 @@ class SchemaTest extends TwinboxTest {
             entry("V48__rehearse_scheduled_events.sql", 1031819445));
   }
 
-  /** As after a move by logical replication. */
+  /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
   @Test
-  void aSequenceThatIsBehindItsRowsIsCorrected() {
+  void theMigrationJobAdvancesASequenceThatIsBehindItsTablesRows() {
     put("x");
     put("x");
     jdbc.execute("ALTER TABLE pubsub_outbox ALTER seq RESTART");
@@ -116,7 +116,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
-  void theJobRepairsADatabaseWhoseRightsAreLostAndWhoseSchemaIsRenamed() {
+  void theMigrationJobRepairsLostPermissionsAndAdaptsToARenamedSchema() {
     jdbc.execute(
         "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO PUBLIC; ALTER SCHEMA public RENAME TO moved");
     databaseUrl += "?currentSchema=moved";
@@ -137,7 +137,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
-  void aBulkLoadQueuesTheEventsThatItEmitsButNotTheRowsThatItCopies() {
+  void inReplicaModeOutboxPutStillQueuesEventsButCopiedRowsAreNotQueued() {
     jdbc.execute(
         """
         SET session_replication_role = replica;
@@ -150,7 +150,7 @@ class SchemaTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT topic_name FROM pubsub_outbox_queue", String.class))
         .containsExactlyInAnyOrder("emitted", "afterwards");
 
-    // The step in upgrade.md for events that 0.4.0 did not queue.
+    // Run the documented upgrade step for events that 0.4.0 did not add to the outbox queue.
     jdbc.execute(
         "SELECT outbox_republish(array_agg(id), 'never queued') FROM pubsub_outbox_status WHERE state IS NULL");
     assertThat(count("pubsub_outbox_queue")).isEqualTo(3);

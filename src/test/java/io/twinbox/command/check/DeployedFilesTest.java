@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What check --fix does to a folder with topic.properties and query.sql. */
+/** Tests how {@code check --fix} updates the list of files in a kustomization.yaml. */
 class DeployedFilesTest {
 
   @TempDir private Path dir;
@@ -35,7 +35,7 @@ class DeployedFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n"})
-  void commentsOrderAndLineBreaksStay(String lineBreak) throws IOException {
+  void fixingTheFileListPreservesCommentsOrderAndLineBreaks(String lineBreak) throws IOException {
     String yaml =
         """
         # Ours \uD83D\uDE00
@@ -54,7 +54,7 @@ class DeployedFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"old.sql, topic.properties", "topic.properties, 'old.sql'"})
-  void aListInOneLineStaysInOneLine(String files) throws IOException {
+  void fixingASingleLineYamlListKeepsItOnOneLine(String files) throws IOException {
     String yaml = "configMapGenerator: [{name: topic, files: [%s]}]";
 
     assertThat(fix(yaml.formatted(files))).isEqualTo(yaml.formatted("topic.properties, query.sql"));
@@ -69,7 +69,7 @@ class DeployedFilesTest {
   }
 
   @Test
-  void anAliasIsLeftToTheUser() {
+  void aFileListWithAYamlAliasIsReportedAndLeftUnchanged() {
     String yaml = "a: &old old.sql\nconfigMapGenerator: [{files: [*old]}]";
 
     assertThatThrownBy(() -> fix(yaml)).hasMessageContaining("--fix cannot change this file");

@@ -48,7 +48,7 @@ class ProjectCheckTest {
   }
 
   @Test
-  void twoConsumersWithOneNameAreFound() throws IOException {
+  void twoConsumersWithTheSameNameAreReported() throws IOException {
     folder("a", "orders", "orders-a");
     folder("b", "orders", "orders-b");
 

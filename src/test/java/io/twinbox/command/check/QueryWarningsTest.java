@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What `check` sees in the text of a query. */
 class QueryWarningsTest {
 
   private static final long SEED = Long.getLong("seed", 71);
@@ -42,7 +41,7 @@ class QueryWarningsTest {
 
   @ParameterizedTest
   @MethodSource("queries")
-  void exactlyTheMarkedLinesGetAWarning(String query) {
+  void sampleQueriesGetWarningsOnExactlyTheLinesMarkedWithAComment(String query) {
     List<Finding> warnings = warnings(query);
     List<String> lines = query.lines().toList();
 
@@ -60,7 +59,7 @@ class QueryWarningsTest {
   }
 
   @Test
-  void theRecipesTheExamplesAndTheTemplateGetNone() throws Exception {
+  void theQueriesInTheManualTheExamplesAndTheTemplateGetNoWarnings() throws Exception {
     List<String> queries = new ArrayList<>();
     Pattern.compile("(?s)```sql\n(.*?)```")
         .matcher(Files.readString(Path.of("docs/query.md")))
@@ -76,7 +75,7 @@ class QueryWarningsTest {
   }
 
   @Test
-  void aWarningIsNotAMistake(@TempDir Path topic) throws Exception {
+  void aQueryWarningDoesNotFailTheCheck(@TempDir Path topic) throws Exception {
     Files.writeString(topic.resolve("query.sql"), queries().get(0));
     Files.writeString(
         topic.resolve("topic.properties"), "twinbox.produce.from=2026-01-01T00:00:00Z");
@@ -87,7 +86,7 @@ class QueryWarningsTest {
   }
 
   @Test
-  void commentsSpacesAndLetterCaseChangeNothing() {
+  void commentsSpacesAndLetterCaseDoNotAffectTheWarnings() {
     Random random = new Random(SEED);
     List<String> gaps = List.of(" ", "\t", "  ", " /* LIMIT 1) RAND( ' */ ");
     for (String query : queries()) {
@@ -101,7 +100,7 @@ class QueryWarningsTest {
   }
 
   @Test
-  void noTextMakesItFail() {
+  void randomlyDamagedQueriesCauseNoException() {
     Random random = new Random(SEED);
     List<String> queries = queries();
     List<String> all = words(String.join(" ", queries));
@@ -130,7 +129,7 @@ class QueryWarningsTest {
 
   @Test
   @Timeout(180)
-  void deepAndLongQueriesTakeNoTime() {
+  void deeplyNestedAndLongQueriesAreCheckedWithinTheTimeout() {
     assertThat(warnings("(".repeat(20_000) + "SELECT 1" + ")".repeat(20_000))).isEmpty();
     String selfJoins =
         IntStream.range(0, 60)

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 class UndocumentedFunctionsTest {
 
   @Test
-  void onlyCallsOfBuiltInFunctionsAreNoted(@TempDir Path folder) throws IOException {
+  void callsOfUndocumentedBuiltInFunctionsAreNotedButSimilarNamesAreNot(@TempDir Path folder)
+      throws IOException {
     Path query =
         Files.writeString(
             folder.resolve("query.sql"),

@@ -19,7 +19,7 @@ class InputTest {
         "2026-01-31 09:00:00+00",
         " 2026-01-31 10:00:00.000 +01:00 ",
       })
-  void aTimeIsReadAsPostgreSqlAndPeopleWriteIt(String text) {
+  void timesAreParsedInIsoPostgresAndAbbreviatedFormats(String text) {
     assertThat(Input.time(text)).isEqualTo(Instant.parse("2026-01-31T09:00:00Z"));
   }
 

@@ -51,7 +51,7 @@ class ExportFileTest {
         "api_key,Response,metadata[idempotency_key]\nx,JSON,E1\nx,ok,E2",
         "key,response\nE1,JSON\n\uFEFFkey,response\nE2,ok"
       })
-  void aFileAsPeopleSaveItReadsLikeACleanOne(String file) throws IOException {
+  void differentSeparatorsHeadersAndEncodingsGiveTheSameRows(String file) throws IOException {
     for (String response : List.of(JSON, quote(JSON))) {
       String text = file.replace("JSON", response);
       assertThat(read(text, UTF_8))
@@ -61,14 +61,14 @@ class ExportFileTest {
   }
 
   @Test
-  void noCallIsTakenForAHeaderOrATitle() throws IOException {
+  void aDataRowIsNeverMistakenForAHeaderOrATitle() throws IOException {
     assertThat(read("turkey,ok", UTF_8)).containsExactly("turkey=ok");
     assertThat(read("E1,invalid key", UTF_8)).containsExactly("E1=invalid key");
     assertThat(read("order 1,\norder 2,ok", UTF_8)).containsExactly("order 1=", "order 2=ok");
   }
 
   @Test
-  void anErrorNamesTheLineAndTheCauseButNoResponse() {
+  void aParseErrorNamesTheLineAndTheCauseWithoutRevealingTheResponse() {
     Map.of(
             "E1,\"a\r\nb\"\r\n\r\nE2,\"secret",
             "Line 4 .* never closed.*",
@@ -100,7 +100,7 @@ class ExportFileTest {
   }
 
   @Test
-  void randomResponsesArriveUnchanged() throws IOException {
+  void randomResponsesAreParsedUnchanged() throws IOException {
     String characters = "a1 ,;\t|\"\\{}[]\r\né€";
     ObjectMapper json = new ObjectMapper();
     for (int seed = 0; seed < 1000; seed++) {
@@ -124,7 +124,7 @@ class ExportFileTest {
   }
 
   @Test
-  void theManualsScriptStartsItsExportOnTimeInSummer() throws Exception {
+  void theManualsExportScriptComputesTheRightStartTimeDuringDaylightSavingTime() throws Exception {
     assumeTrue(
         new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0,
         "jq is not installed");

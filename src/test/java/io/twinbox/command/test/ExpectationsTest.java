@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A topic's test passes only if what it says is so. */
+/** Checks that a topic's YAML test passes only if its expectations really hold. */
 class ExpectationsTest {
 
   private static final String TABLES =
@@ -33,7 +33,7 @@ class ExpectationsTest {
         local timestamp, clock time, at timestamptz(0), exact timestamptz, span interval day)
       """;
 
-  /** The column, what is stored, what the test expects, and its mistake if it has one. */
+  /** Each row has a column, its stored value, the expected value, and any failure message. */
   private static final String VALUES =
       """
       whole | 19.99                | 19.99                        | whole is 20 instead of 19.99
@@ -91,7 +91,7 @@ class ExpectationsTest {
       span  | 1 day                | P1D                          |
       """;
 
-  /** A test without its name, and its mistake if it has one. */
+  /** Each row has the body of a YAML test, and its failure message if the test must fail. */
   private static final String TESTS =
       """
                                                                   | this test expects nothing
@@ -203,7 +203,7 @@ class ExpectationsTest {
   }
 
   @Test
-  void backupsOtherFilesAndOtherTopicsAreNoTests() throws IOException {
+  void backupsUnrelatedFilesAndOtherTopicsFilesAreNotLoadedAsTests() throws IOException {
     for (String name :
         List.of("a.test.yaml~", "a.test.yaml.orig", "..data/a.test.yaml", "next/a.test.yaml")) {
       file(name, "- name: reserves\n  expect: {stock: []}");

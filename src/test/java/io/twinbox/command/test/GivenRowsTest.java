@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The query of a topic finds the rows that a test gives. */
 class GivenRowsTest {
 
   private static final LocalBigQuery BIG_QUERY = LocalBigQuery.start("shop");
@@ -57,7 +56,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void rowsHaveTheTypesOfTheTable() throws Exception {
+  void givenRowsGetTheColumnTypesOfTheTablesSchema() throws Exception {
     assertThat(
             payloads(
                 """
@@ -84,7 +83,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void aTablesNameInALiteralStays() throws Exception {
+  void aTableNameInsideAStringLiteralIsNotReplaced() throws Exception {
     assertThat(
             payloads(
                 "SELECT 'x' AS event_key, 'shop.orders' AS payload, @since AS watermark FROM"
@@ -104,7 +103,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void mistakesAreExplained() {
+  void anInvalidQueryAMissingSchemaAndAMissingProjectGetHelpfulErrors() {
     String query =
         """
         SELECT 'x' AS event_key, id AS payload, @since AS watermark
@@ -126,8 +125,9 @@ class GivenRowsTest {
   }
 
   @Test
-  void noTableIsRead() {
-    // Nothing is billed for an empty table, as for any table in a reservation.
+  void aQueryThatWouldReadARealTableIsRejected() {
+    // Reading a real table must be detected even if no bytes are billed, as with a BigQuery
+    // reservation. An empty table simulates this case.
     BIG_QUERY.createTable("shop", "real", "[{\"name\": \"id\", \"type\": \"STRING\"}]");
 
     assertThatThrownBy(

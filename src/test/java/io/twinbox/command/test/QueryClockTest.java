@@ -30,7 +30,7 @@ class QueryClockTest {
           "/* CURRENT_DATE( */ 1");
 
   @Test
-  void onlyCallsAreReplacedInAnyMixture() {
+  void currentTimeFunctionsAreReplacedButSimilarNamesStringsAndCommentsAreNot() {
     long seed = Long.getLong("seed", 71);
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {

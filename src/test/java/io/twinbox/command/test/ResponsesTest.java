@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A topic's test can give the status and the headers of the service's response. */
 class ResponsesTest {
 
   private static final String CALL =
@@ -57,7 +56,8 @@ class ResponsesTest {
 
   @Test
   @Tag("slow")
-  void theRouteGetsTheStatusAndTheHeaders(@TempDir Path topic) throws Exception {
+  void theCallRouteGetsTheResponseStatusAndHeadersThatTheTestDefines(@TempDir Path topic)
+      throws Exception {
     Files.writeString(topic.resolve("call.camel.yaml"), CALL);
     Files.writeString(topic.resolve("handle.camel.yaml"), HANDLE);
     Files.writeString(topic.resolve("business-tables.sql"), "CREATE TABLE sent (result text)");
@@ -75,7 +75,7 @@ class ResponsesTest {
 
   @Test
   @Tag("slow")
-  void aCallAtMostOnceCannotCatchAnUnknownOutcomeInATestEither(@TempDir Path topic)
+  void anAtMostOnceCallRouteCannotCatchAnUnknownOutcomeEvenInATest(@TempDir Path topic)
       throws Exception {
     Files.writeString(
         topic.resolve("call.camel.yaml"),

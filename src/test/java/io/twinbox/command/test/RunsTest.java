@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A test with several runs reads as production does, and finds keys that lose or repeat events. */
+/**
+ * Covers YAML tests that simulate several runs of a topic's query. These tests read rows as
+ * production does, and detect event keys that would lose or duplicate events.
+ */
 @Tag("slow")
 class RunsTest {
 
@@ -101,7 +104,7 @@ class RunsTest {
   }
 
   @Test
-  void runsHaveTheWatermarkAndTheLookbackOfProduction() throws Exception {
+  void simulatedRunsUseTheSameWatermarkAndLookbackAsProduction() throws Exception {
     assertThat(
             mistakes(
                 ROWS.formatted("id"),
@@ -132,7 +135,7 @@ class RunsTest {
   }
 
   @Test
-  void aSumOfTheRowsAfterSinceFailsEvenIfTheTestExpectsItsResult() throws Exception {
+  void aQueryThatSumsOnlyNewRowsFailsEvenIfTheTestExpectsItsResult() throws Exception {
     String query =
         """
         SELECT id AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload, MAX(loaded_at) AS watermark
@@ -143,7 +146,7 @@ class RunsTest {
   }
 
   @Test
-  void aSumOfAllRowsWithAVersionPasses() throws Exception {
+  void aQueryThatSumsAllRowsAndHasAVersionInItsEventKeyPasses() throws Exception {
     String query =
         """
         SELECT CONCAT(id, '/', COUNT(*)) AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload,
@@ -156,7 +159,7 @@ class RunsTest {
   }
 
   @Test
-  void aRowThatIsUpdatedInPlaceNeedsAVersion() throws Exception {
+  void aRowThatIsUpdatedInPlaceNeedsAVersionInItsEventKey() throws Exception {
     String test =
         HOURS_APART
             .replace("given", "replace")
@@ -174,7 +177,8 @@ class RunsTest {
         "CONCAT(id, current_date('Europe/Berlin'))",
         "CONCAT(id, DATE(@since))"
       })
-  void anUnstableKeyFailsWithRunsAndIsAWarningWithout(String key) throws Exception {
+  void aNondeterministicEventKeyFailsATestWithSimulatedRunsAndWarnsInOtherTests(String key)
+      throws Exception {
     List<Result> results = run(ROWS.formatted(key), WITH_AND_WITHOUT_RUNS);
 
     assertThat(results.get(0).mistakes()).singleElement().asString().contains("gives a new event");
@@ -183,14 +187,14 @@ class RunsTest {
   }
 
   @Test
-  void theCurrentTimeInAPayloadIsAFault() throws Exception {
+  void aPayloadThatContainsTheCurrentDateFailsTheTest() throws Exception {
     String query = ROWS.formatted("id").replace("amount)", "amount, CURRENT_DATE AS today)");
     assertThat(mistakes(query, WITH_AND_WITHOUT_RUNS))
         .contains("again a little later gives the event_key a another payload");
   }
 
   @Test
-  void aJoinOrAHandlerThatGivesAKeyTwoPayloadsFailsWithRunsAndIsAWarningWithout() throws Exception {
+  void twoPayloadsForOneEventKeyFailATestWithSimulatedRunsAndWarnInOtherTests() throws Exception {
     Files.writeString(
         consumer.resolve("book.sql"),
         """
@@ -211,7 +215,7 @@ class RunsTest {
   }
 
   @Test
-  void aMonthThatEndsBringsNewEventsWithoutAFault() throws Exception {
+  void aQueryMayUseTheCurrentDateToEmitRowsOnceTheirMonthHasEnded() throws Exception {
     String query =
         ROWS.formatted("id") + "AND LAST_DAY(DATE(loaded_at)) < CURRENT_DATE('Europe/Berlin')";
     String test =
@@ -226,7 +230,7 @@ class RunsTest {
   }
 
   @Test
-  void mistakesInRunsAreNamedWithTheirLine() throws Exception {
+  void anInvalidRunInATestFileIsReportedWithItsLine() throws Exception {
     List<Result> results =
         run(
             ROWS.formatted("id"),
@@ -255,8 +259,8 @@ class RunsTest {
 
   @ParameterizedTest
   @CsvSource({"CAST(NULL AS STRING), event_key is NULL", "id || CHR(0), a NUL character"})
-  void aRowThatProduceRejectsFailsATestWithoutRunsOnlyInANewProject(String key, String reason)
-      throws Exception {
+  void aRejectedRowFailsATestWithoutSimulatedRunsOnlyIfTheProjectSetsAnEdition(
+      String key, String reason) throws Exception {
     String query = ROWS.formatted(key);
 
     Result old = run(query, WITH_AND_WITHOUT_RUNS).get(1);
@@ -271,7 +275,7 @@ class RunsTest {
   }
 
   @Test
-  void aTimeThatIsWrittenAsNullStaysNull() throws Exception {
+  void anExplicitNullTimestampInATestRowGetsNoDefaultValue() throws Exception {
     String tests =
         WITH_AND_WITHOUT_RUNS.replace("amount: 1}", "amount: 1}, {id: b, loaded_at: null}");
 
@@ -279,7 +283,7 @@ class RunsTest {
   }
 
   @Test
-  void anUnknownFieldOfARecordIsNoted() throws Exception {
+  void anUnknownNestedFieldInATestRowGetsANote() throws Exception {
     Files.writeString(
         topic.resolve("billing.usage.schema.json"),
         """

@@ -19,13 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 
-/** What {@code test}, {@code check} and {@code rehearse} let a handler do to the database. */
 @Tag("slow")
 public class SandboxTest extends TwinboxTest {
 
   private static final String INSERT = "INSERT INTO effect VALUES ('committed')";
 
-  /** Stands for a bean or a library that ends the transaction. */
+  /** Simulates a user's bean or library that commits or rolls back the handler's transaction. */
   public static class Committer {
 
     private DataSource database;
@@ -46,7 +45,7 @@ public class SandboxTest extends TwinboxTest {
     private void end(String how) throws SQLException {
       try (Connection joined = database.getConnection();
           Statement statement = joined.createStatement()) {
-        // The connection that Twinbox hands out would ignore a commit.
+        // Twinbox's wrapper would ignore a commit, so get the underlying connection.
         Connection connection = statement.getConnection();
         statement.execute(INSERT);
         switch (how) {
@@ -79,7 +78,7 @@ public class SandboxTest extends TwinboxTest {
         "SET CONSTRAINTS ALL IMMEDIATE; RESET ALL; DISCARD TEMP; COMMIT",
         "ROLLBACK; " + INSERT + "; COMMIT"
       })
-  void aRehearsalCannotCommit(String how) throws IOException {
+  void aHandlerCannotCommitDuringTheRehearseCommand(String how) throws IOException {
     handle("{bean: {beanType: '%s', method: handle}}".formatted(Committer.class.getName()));
     put(how);
 
@@ -89,7 +88,7 @@ public class SandboxTest extends TwinboxTest {
   }
 
   @Test
-  void aTestCannotCommit() throws Exception {
+  void aHandlerCannotCommitDuringTheTestCommand() throws Exception {
     handle("{bean: {beanType: '%s', method: handle}}".formatted(Committer.class.getName()));
 
     assertThat(mistakes("events: [payload: commit], expect: {effect: [what: committed]}"))
@@ -100,7 +99,7 @@ public class SandboxTest extends TwinboxTest {
   }
 
   @Test
-  void aCheckCannotCommit() throws Exception {
+  void aBeanCannotCommitDuringTheCheckCommand() throws Exception {
     topicFile(
         "handle.camel.yaml",
         """
@@ -116,7 +115,7 @@ public class SandboxTest extends TwinboxTest {
   }
 
   @Test
-  void eachEventOfATestEndsAsItsTransactionWould() throws Exception {
+  void eachTestEventBehavesAsIfItHadItsOwnTransaction() throws Exception {
     topicFile(
         "business-tables.sql",
         """

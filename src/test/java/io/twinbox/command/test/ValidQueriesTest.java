@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** A query gives BigQuery's result, with the rows of a test and with those of the local run. */
+/** Checks that queries give the same results in YAML tests and in local runs as in BigQuery. */
 @Tag("slow")
 class ValidQueriesTest {
 
@@ -95,7 +95,7 @@ class ValidQueriesTest {
     BIG_QUERY.close();
   }
 
-  /** The query begins in line 2, and its rows become the payloads. */
+  /** Writes a query.sql that has the given query from line 2 on, and makes each row a payload. */
   private static Path write(String query) throws IOException {
     return Files.writeString(
         topic.resolve("query.sql"),
@@ -153,7 +153,7 @@ class ValidQueriesTest {
           SELECT * EXCEPT (open, wait), RANGE_END(open) e, EXTRACT(DAY FROM wait) d FROM shop.stores => {id:s,place:POINT(1 2),usage:[7],e:2026-02-01,d:3}
           SELECT CAST('1' AS INTEGER) i, 'a' NOT LIKE ANY ('a', 'b') l, 'a' LIKE ANY UNNEST(['a']) m => {i:1,l:true,m:true}
           """)
-  void theResultIsThatOfBigQuery(String query, String expected) throws Exception {
+  void aQueryGivesTheSameResultLocallyAsInBigQuery(String query, String expected) throws Exception {
     write(query);
     for (Callable<List<Object>> payloads : bothWays()) {
       assertThat(payloads.call())
@@ -180,7 +180,8 @@ class ValidQueriesTest {
           SELECT * FROM billing.INFORMATION_SCHEMA.TABLES => lacks billing.INFORMATION_SCHEMA.TABLES
           SELECT (id).UPPER() FROM billing.usage => lacks chained function calls
           """)
-  void whatOnlyBigQueryHasIsNoMistake(String query, String lacking) throws Exception {
+  void anUnsupportedBigQueryFeatureIsReportedAsALocalLimitationInsteadOfAQueryError(
+      String query, String lacking) throws Exception {
     write(query);
     for (Callable<List<Object>> payloads : bothWays()) {
       assertThatThrownBy(payloads::call)
@@ -204,7 +205,7 @@ class ValidQueriesTest {
           SELECT 1 FROM usage => query.sql:2:15: Table "usage" must be qualified with a dataset
           SELECT 1 FROM billing.usage WHERE WHERE => query.sql:2:35: Syntax error
           """)
-  void aMistakeHasItsPositionInTheFile(String query, String error) throws Exception {
+  void aQueryErrorIsReportedWithItsLineAndColumn(String query, String error) throws Exception {
     write(query);
     for (Callable<List<Object>> payloads : bothWays()) {
       assertThatThrownBy(payloads::call)
@@ -222,7 +223,7 @@ class ValidQueriesTest {
           create temp function f(x INT64) AS (x); => begins with create
           SELECT 1; => has a second statement
           """)
-  void aScriptIsRefusedWithTheReason(String first, String problem) throws Exception {
+  void aMultiStatementScriptIsRejectedWithTheReason(String first, String problem) throws Exception {
     Files.writeString(
         topic.resolve("query.sql"), "-- Orders; all\n" + first + "\nSELECT @since, @until;\n");
 
