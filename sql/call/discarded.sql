@@ -1,4 +1,4 @@
--- Returns a warning about the messages that this transaction has discarded although their call took effect, or may have.
+-- Returns a warning if this transaction has discarded messages whose call was made, or may have been made.
 SELECT format('The call %s for %s. A discarded message can never be applied. Undo its call at the service, or run call-answer instead of discarding it. Ids: %s',
               CASE call_state WHEN 'carried out' THEN 'took effect' ELSE 'may have taken effect' END,
               count(*) || CASE count(*) WHEN 1 THEN ' message' ELSE ' messages' END,

@@ -1,7 +1,7 @@
--- Records that an attempt has ended without effect on the database, and what became of its call. An operator's response stays.
+-- Records the outcome of a call after an attempt that did not apply the message. Never overwrites a response that an operator has set.
 UPDATE transactional_inbox_call
 SET answer = coalesce(answer, :#response),
-    -- Only once, even if this statement is repeated.
+    -- Decrement open_calls only while the attempt is listed as running, so that a retry of this statement does not decrement twice.
     open_calls = CASE WHEN :#notCarriedOut AND :#callBegan = ANY (running) THEN greatest(open_calls - 1, 0) ELSE open_calls END,
     partly_done = partly_done OR :#partlyDone AND open_calls > 0,
     final_error = coalesce(final_error, CASE WHEN at_most_once AND :#dead AND NOT :#notCarriedOut THEN left(:#reason, 4000) END),

@@ -1,4 +1,4 @@
--- Records that a request of a call has succeeded before the next one is sent, in case the process dies.
+-- Marks a call with several requests as partly done. Runs after one request has succeeded and before the next, in case the process dies.
 UPDATE transactional_inbox_call
 SET partly_done = true
 WHERE consumer = :consumer

@@ -1,4 +1,4 @@
--- Forgets rows that were kept for a request which has had no effect, unless another attempt uses them too.
+-- Deletes the lookup results that were saved for a request on which the service did not act, unless another attempt uses them too.
 UPDATE transactional_inbox_call
 SET kept_rows = (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', uses))

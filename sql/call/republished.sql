@@ -1,4 +1,4 @@
--- Records that a republished event may have had a call of which nothing is known here, as after a restore.
+-- Records that the call of a republished event may already have been made, because a restore may have erased the record of the call.
 INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at)
 SELECT :consumer, :key, CAST(:since AS timestamptz)
 WHERE NOT EXISTS (

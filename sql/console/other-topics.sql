@@ -1,4 +1,4 @@
--- Lists the other topics of this database: those with a maintain, with events that are queued or due, or with a consumer that has stored messages.
+-- Lists the other topics in this database that have a maintain process, unpublished events, or a consumer with stored messages.
 SELECT topic
 FROM (SELECT topic_name FROM twinbox_retention
       UNION SELECT topic_name FROM pubsub_outbox_queue

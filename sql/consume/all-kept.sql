@@ -1,4 +1,4 @@
--- Returns whether each of these messages is stored or has taken effect, so that it may be acknowledged.
+-- Returns whether all of the given messages have been stored or applied, and so may be acknowledged.
 SELECT bool_and(
          EXISTS (
            SELECT

@@ -1,2 +1,2 @@
--- Has PostgreSQL plan again when the tables of stored messages have grown. V16__inbox_statistics.sql has the function.
+-- Updates the planner's statistics if the tables of stored messages have grown. The function is in sql/functions/inbox.sql.
 SELECT inbox_analyze()

@@ -1,5 +1,5 @@
--- Names a type without its domains and its schema: int4, or _int4 for an array.
--- An enum or another type that is no base type gets its oid, because it may be called "date" or "_x".
+-- Returns the name of a type's base type, with domains resolved and without the schema: int4, or _int4 for an array. For an enum or another
+-- non-base type, returns the oid, because a name such as "date" or "_x" would be mistaken for a built-in type.
 WITH RECURSIVE chain (oid, prefix, depth) AS (
   SELECT CAST(? AS oid), '', 0
   UNION ALL

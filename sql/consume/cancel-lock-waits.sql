@@ -1,5 +1,5 @@
--- Cancels the statements of this process that have waited for a lock for too long, and those that wait for the same transaction.
--- One stored message has more time: it would never get a lock that others keep queueing for. Returns a row for each that waits.
+-- Cancels this process's statements that have waited too long for a lock, or are blocked by the same transaction as one that has. One
+-- stored message may wait longer, because it would never get a heavily contended lock. Returns a row for each waiting statement.
 WITH waiting AS (
   SELECT pid, patience, may_stay, clock_timestamp() - waitstart AS waited, pg_blocking_pids(pid) AS blockers
   FROM unnest(:pids, :patience, :mayStay) AS ours (pid, patience, may_stay)
@@ -11,7 +11,7 @@ staying AS (
   FROM waiting
   WHERE may_stay
     AND waited < :lockTimeout * interval '1 millisecond'
-    -- A handler's function could catch the error of a deadlock, too.
+    -- A deadlocked statement gets no extra time, because a function in the handler could catch PostgreSQL's deadlock error.
     AND NOT EXISTS (SELECT FROM unnest(blockers) AS blocker WHERE pid = ANY (pg_blocking_pids(blocker)))
   ORDER BY waited DESC
   LIMIT 1

@@ -1,4 +1,4 @@
--- Returns why this database would lose messages or apply them twice, and what to do. No row if it does neither.
+-- Returns a problem and its remedy for each misconfiguration that could make this database lose messages or apply them twice.
 SELECT name || ' is off: a crash of the server could lose the effects of acknowledged messages' AS problem,
        'Turn it on for this database and this user.' AS remedy
 FROM pg_settings

@@ -1,5 +1,5 @@
--- Returns a warning if the database has chosen another isolation level than handlers get, or if they get REPEATABLE READ.
--- That level hides what another transaction has just stored or discarded, and does not notice the conflict as SERIALIZABLE does.
+-- Returns a warning if handlers run in READ COMMITTED although the database has another default, or run in REPEATABLE READ. REPEATABLE READ
+-- hides messages that were stored or discarded concurrently and, unlike SERIALIZABLE, does not detect the conflict.
 SELECT CASE setting
          WHEN 'read committed'
            THEN format('The database''s default isolation level is %s, but handlers run in READ COMMITTED. If a handler checks rows before it writes, lock them with SELECT ... FOR UPDATE, or', upper(reset_val))

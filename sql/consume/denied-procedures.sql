@@ -1,4 +1,4 @@
--- Returns an error for each of these procedures that this user may not run in any of its forms. EXPLAIN does not take CALL.
+-- Returns an error for each given procedure of which the user may execute no overload. EXPLAIN cannot check a CALL statement.
 SELECT 'permission denied for procedure ' || proname
 FROM unnest(CAST(? AS text[])) AS written, parse_ident(written, false) AS name, pg_proc AS p
 WHERE prokind = 'p' AND proname = name[cardinality(name)]

@@ -1,9 +1,9 @@
--- Deletes the stored copy and the call of a fresh message whose key is new, in the transaction of its effect, and returns the call.
+-- Deletes any stored copy and call record of a message from Pub/Sub, in the transaction that applies it. Returns the call's response.
 WITH stored AS (
   DELETE FROM transactional_inbox_dead_letter
   WHERE consumer = :consumer
     AND dead_letter_key = 'key:' || :key
-    -- IS NULL would let PostgreSQL read a partial index instead of looking up the key.
+    -- Use num_nulls, because with IS NULL, PostgreSQL could scan a partial index instead of looking up the message key.
     AND num_nulls(discarded_at) = 1
 )
 DELETE FROM transactional_inbox_call

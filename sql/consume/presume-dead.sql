@@ -1,4 +1,4 @@
--- Makes a message that may crash the process a dead letter before its attempt. If the process survives, the attempt's result replaces this.
+-- Marks a message as a dead letter before an attempt that may crash the process. If the process survives, it records the real result.
 UPDATE transactional_inbox_dead_letter
 SET due_at = 'infinity',
     reason = ?,

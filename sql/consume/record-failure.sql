@@ -1,9 +1,9 @@
--- Records why a stored message failed again, and when to try it next. Runs after the rollback.
--- take.sql has counted its attempt already. take-stored.sql has not, but takes only messages that have had none.
+-- Records why a stored message failed again, and when to retry it. Runs after the handler's rollback. If take.sql claimed the message, the
+-- attempt is already counted. take-stored.sql does not count, but claims only unattempted messages, so the count becomes 1.
 UPDATE transactional_inbox_dead_letter
 SET attempts = CASE
                  WHEN :#attempts > 0 THEN greatest(attempts, 1)
-                 -- A dead letter that is replayed has another attempt, too.
+                 -- This failure does not count as an attempt. Stay below max-attempts, so that a replayed dead letter is retried too.
                  ELSE least(greatest(attempts, 1), CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
                END,
     failures = least(failures + 1, :#maxFailures),
@@ -15,7 +15,7 @@ SET attempts = CASE
                  THEN 'infinity'
                ELSE greatest(inbox_next_attempt(least(failures + 1, :#maxFailures)), now() + :#minPause * interval '1 millisecond')
              END,
-    -- Taking the message cleared this. Now an assigned key can be corrected again.
+    -- Claiming the message cleared key_assigned. Restore the flag, so that an operator can still correct an assigned message key.
     key_assigned = :#keyAssigned
 WHERE id = :#id
   AND discarded_at IS NULL

@@ -1,8 +1,9 @@
--- Returns the statements that give a session the settings and role of this one, and no advisory locks. They follow each message, so they are few.
+-- Returns SQL that resets a session to the current settings and role, and releases advisory locks. It runs after every message, so it uses
+-- as few statements as possible.
 SELECT concat_ws(
   '; ',
   'RESET ALL',
-  -- Both drop a role. The first is slower, but only a superuser can have become another user.
+  -- SET SESSION AUTHORIZATION resets the role too, but is slower than SET ROLE. Use it only for superusers, who can switch users.
   (SELECT CASE WHEN rolsuper THEN format('SET SESSION AUTHORIZATION %I', rolname) ELSE 'SET ROLE NONE' END
    FROM pg_roles
    WHERE rolname = session_user),
@@ -11,8 +12,8 @@ SELECT concat_ws(
          string_agg(format(', pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), '')))
 FROM pg_settings
 WHERE source = 'session'
-  -- Flyway restores what it changes, which leaves defaults that count as set.
+  -- Skip settings that have their default value. Flyway sets and restores some, so PostgreSQL lists them as set by the session.
   AND setting IS DISTINCT FROM reset_val
   AND name !~ '^transaction_'
-  -- The pool's connection-init-sql follows, and sets it.
+  -- Skip lock_timeout, because the pool's connection-init-sql runs after the reset and sets it.
   AND name <> 'lock_timeout'

@@ -1,11 +1,12 @@
--- Stores a whole message that has failed or has to wait, unless it is stored already or has taken effect. Runs after the rollback.
+-- Stores a message that has failed or is held back, unless it is already stored or applied. Runs after the handler's rollback.
 WITH counted_by_earlier_versions AS (
   DELETE FROM transactional_inbox_failure
   WHERE consumer = :#${properties:twinbox.consumer}
     AND idempotency_key = CAST(:#key AS text)
 ),
 earlier AS (
-  -- Locked, so that whoever removes it sees the new message and wakes it. One that is being removed is skipped.
+  -- Lock the previous stored message of the ordering key, so that the transaction that deletes it sees the new message and makes the new
+  -- message due. Skip a previous message that is already being deleted.
   SELECT id
   FROM transactional_inbox_dead_letter
   WHERE consumer = :#${properties:twinbox.consumer}

@@ -1,6 +1,6 @@
--- Returns a value that changes with the columns of a statement's tables, and when a function is created or dropped.
--- The tables are the given ones, or those in the statement that this transaction has locked. They are found by name, so that
--- tenants' schemas and temporary tables with the same columns give the same value.
+-- Returns a fingerprint that changes when the columns of a statement's tables change, or a function is created or dropped. If no tables are
+-- given, uses the tables that the statement names and this transaction has locked. Tables are matched by name, so that tenants' schemas and
+-- temporary tables with the same columns have the same fingerprint.
 SELECT CAST(tables AS text) AS tables,
        concat((SELECT md5(string_agg(concat_ws(' ', relname, attname, atttypid), ',' ORDER BY relname, attrelid, attnum))
                FROM pg_class

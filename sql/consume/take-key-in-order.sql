@@ -1,4 +1,4 @@
--- Takes a message's key as take-key.sql does, and looks for a stored message of its ordering key that has to come first.
+-- Inserts a message key into the inbox, like take-key.sql, and returns whether an earlier stored message holds the message back.
 INSERT INTO transactional_inbox AS i (consumer, idempotency_key)
 VALUES (?, ?)
 ON CONFLICT ON CONSTRAINT transactional_inbox_pkey DO NOTHING

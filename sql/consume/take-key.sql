@@ -1,5 +1,5 @@
--- Takes a message's key in the transaction of its effect. No row if the message is a duplicate.
--- While another pod is handling the same message, this waits for it: the key is new if that rolls back.
+-- Inserts a message key into the inbox, in the handler's transaction. Returns no row if the message is a duplicate. If another pod is
+-- applying the same message, the insert waits for that pod's transaction, and succeeds if it rolls back.
 INSERT INTO transactional_inbox AS i (consumer, idempotency_key)
 VALUES (?, ?)
 ON CONFLICT ON CONSTRAINT transactional_inbox_pkey DO NOTHING
@@ -14,5 +14,6 @@ RETURNING
     FROM transactional_inbox_call
     WHERE consumer = i.consumer
       AND idempotency_key = i.idempotency_key) AS has_leftovers,
-  -- A handler's function could catch the timeout and skip its work. cancel-lock-waits.sql ends its waits instead.
+  -- Turn lock_timeout off, because a handler's function could catch the error and skip its work. cancel-lock-waits.sql limits lock waits
+  -- instead.
   set_config('lock_timeout', '0', true)

@@ -1,8 +1,8 @@
--- Takes the keys of messages that share a transaction, as take-key.sql does. Returns the messages that need not wait for a stored one.
+-- Inserts the message keys of a batch into the inbox, like take-key.sql. Returns a row for each message that is not held back.
 WITH message AS (
   SELECT key, position
   FROM unnest(:keys, :orderingKeys) WITH ORDINALITY AS m (key, ordering_key, position)
-  -- Looks for one row, because thousands may wait behind a key.
+  -- Read only the first stored message of the ordering key, because there may be thousands.
   WHERE (SELECT id
          FROM transactional_inbox_dead_letter AS earlier
          WHERE earlier.consumer = :consumer
@@ -21,7 +21,7 @@ taken AS (
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   SELECT :consumer, key
   FROM message
-  -- Pods that take the same keys do it in the same order, and do not deadlock.
+  -- Insert the keys in sorted order, so that pods with overlapping batches do not deadlock.
   ORDER BY key COLLATE "C"
   ON CONFLICT ON CONSTRAINT transactional_inbox_pkey DO NOTHING
   RETURNING idempotency_key

@@ -1,5 +1,5 @@
--- Takes a stored message's key as take-key.sql does, deletes its row and its call, and takes the next message of its ordering key.
--- As with a fresh message, the attempt of that one counts only when it fails. One that is large or has failed is left to take.sql.
+-- Inserts a stored message's key into the inbox, deletes the message and its call record, and claims the next message of the ordering key.
+-- The next message's attempt is counted only if it fails. If the next message is large or has failed before, take.sql claims it instead.
 WITH key AS (
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (:consumer, :key)
@@ -27,8 +27,8 @@ next AS (
     AND NOT key_assigned
   RETURNING *, set_config('twinbox.took_next_of', CAST(:id AS text), true)
 ),
--- Runs last, because nothing reads it. IS NULL would let PostgreSQL read a partial index instead of looking up the id.
--- After a restore, the id may be that of another message.
+-- This DELETE runs last, because no other CTE reads it. It also compares the message key, because a restore can lead to reused ids. It uses
+-- num_nulls, because with IS NULL, PostgreSQL could scan a partial index instead of looking up the id.
 stored AS (
   DELETE FROM transactional_inbox_dead_letter WHERE id = :id AND idempotency_key = :key AND num_nulls(discarded_at) = 1
 )

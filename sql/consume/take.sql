@@ -1,4 +1,4 @@
--- Takes stored messages that are due, and counts their attempts. V6__waiting_messages.sql has the function.
+-- Claims the stored messages that are due, and increments their attempt counts. The function is in sql/functions/inbox.sql.
 SELECT id, idempotency_key, message_id, payload, CAST(attributes AS text) AS attributes, ordering_key,
        coalesce(published_at, last_dead_at) AS published_at,
        CASE WHEN failures > 0 THEN CAST(1000 * extract(EPOCH FROM now() - last_dead_at) AS bigint) END AS millis_since_failure

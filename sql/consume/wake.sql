@@ -1,7 +1,7 @@
--- Makes the first stored message of each ordering key due if nobody has woken it, for example because the tables were restored without
--- their triggers, or if it has taken effect and the row is left over.
+-- Unblocks ordering keys by making their first stored message due. That is needed if the message is still held back, for example because
+-- the tables were restored without their triggers, or if it is a leftover dead letter of an event that has been applied.
 WITH RECURSIVE first AS (
-  -- Steps from key to key through the index, because thousands may wait behind one.
+  -- Skip from one ordering key to the next in the index, because each key may have thousands of stored messages.
   SELECT CAST('' AS text) COLLATE "C" AS ordering_key, CAST(NULL AS bigint) AS id
   UNION ALL
   SELECT next.ordering_key, next.id
@@ -17,7 +17,7 @@ WITH RECURSIVE first AS (
 )
 UPDATE transactional_inbox_dead_letter AS l
 SET due_at = now(),
-    -- Otherwise a dead letter would be one again without an attempt.
+    -- Mark a dead letter for replay. Without the flag, it would become a dead letter again without being attempted.
     replay = replay OR due_at IS NOT NULL
 WHERE id IN (SELECT id FROM first)
   AND (due_at IS NULL

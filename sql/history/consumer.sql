@@ -1,8 +1,8 @@
--- Returns what this database knows about the consumer's past.
+-- Returns whether and since when the consumer has received messages, whether it has a maintain process, and whether it was restored.
 SELECT inbox_has_applied(:consumer, 'infinity')
          OR EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = :consumer AND discarded_at IS NULL) AS has_begun,
        EXISTS (SELECT FROM twinbox_retention WHERE consumer = :consumer) AS has_maintain,
-       -- Since then, it gets its events from its subscription.
+       -- running_since is the time since which the consumer has received events through its own subscription.
        CASE WHEN inbox_has_applied(:consumer, 'infinity')
          THEN CAST(coalesce((SELECT began_at FROM transactional_inbox_consumer WHERE consumer = :consumer),
                             (SELECT min(created_at) FROM transactional_inbox WHERE consumer = :consumer)) AS text)

@@ -1,7 +1,7 @@
--- Counts the calls that the consumer will and will not make, from its own tables. history_key has the keys of this run's events.
+-- Counts the calls that the consumer will make or waive. The table history_key holds the message keys from this run of inbox-history.
 WITH stored AS (
   SELECT l.idempotency_key AS key, c.waived IS TRUE AS is_waived,
-         -- Every version begins the reason of a copy from the outbox with this word, so it must never change.
+         -- The prefix "Restored" marks a stored message that was copied from the outbox. All versions write it, so never change it.
          c.consumer IS NOT NULL OR l.attempts + l.failures > 0 OR l.reason NOT LIKE 'Restored%' AS is_live
   FROM transactional_inbox_dead_letter AS l
   LEFT JOIN LATERAL (

@@ -1,4 +1,4 @@
--- Counts the events of the history.
+-- Counts the topic's past events by where their payload is: in the outbox, only in BigQuery, or missing.
 SELECT count(*) FILTER (WHERE seq IS NOT NULL) AS in_outbox,
        count(*) FILTER (WHERE seq IS NULL AND line IS NOT NULL) AS in_big_query,
        count(*) FILTER (WHERE has_changed) AS changed,

@@ -1,6 +1,6 @@
 -- Creates the temporary tables of the command inbox-history.
 
--- The rows of the topic's query, in its order.
+-- source_row holds the rows of the topic's BigQuery query, in the order in which the query returned them.
 CREATE TEMPORARY TABLE source_row (
   line         bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
   id           uuid,
@@ -12,8 +12,8 @@ CREATE TEMPORARY TABLE source_row (
 
 CREATE INDEX ON source_row (id);
 
--- The published events, in the order in which the consumer gets them. An event is in the outbox (seq), in BigQuery (line), or missing.
--- Events that are not published yet have a key instead of a position, batch and message id.
+-- The table history holds the published events in delivery order. The payload is in the outbox if seq is set, else in BigQuery if line is
+-- set, else missing. An unpublished event has a message key instead of a position, a batch and a message id.
 CREATE TEMPORARY TABLE history (
   position     bigint,
   batch        bigint,
@@ -24,7 +24,7 @@ CREATE TEMPORARY TABLE history (
   line         bigint,
   is_ordered   boolean,
   has_changed  boolean,
-  -- NULL leaves the call as it is.
+  -- If is_waived is NULL, the command does not change whether the event's call is waived.
   is_waived    boolean,
   source       text,
   payload_hash bytea,

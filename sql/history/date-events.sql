@@ -1,11 +1,11 @@
--- Dates events from BigQuery by their rows: one that was queued after --calls-from may be much older.
+-- Waives the call of an event from BigQuery if its row is older than --calls-from. The event may have been emitted much later than that.
 UPDATE history AS h
 SET (is_waived, is_undated) = (
   SELECT (min(r.watermark) < CAST(:calls_from AS timestamptz)) IS TRUE,
-         -- A row that has changed may have had an earlier watermark.
+         -- A changed row may originally have had an earlier watermark, so the date of its event counts as unknown.
          bool_or(r.watermark < CAST(:calls_from AS timestamptz)
                  OR r.watermark IS NOT NULL AND substr(sha256(r.payload), 1, 16) IS NOT DISTINCT FROM h.payload_hash) IS NOT TRUE
-         -- produce keeps running, and queues rows that have appeared since the query was read.
+         -- produce keeps running, so an event that was emitted after the query was read may have no row here. Treat the event as new.
          AND (count(*) > 0 OR h.emitted_at < CAST(:read_at AS timestamptz))
   FROM source_row AS r
   WHERE r.id = h.id)

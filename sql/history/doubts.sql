@@ -1,4 +1,4 @@
--- Returns what keeps the command from knowing which events are from before --calls-from, or from waiving their calls.
+-- Returns the problems that prevent inbox-history from finding the events from before --calls-from, or from waiving their calls.
 SELECT count(*) FILTER (WHERE is_undated) AS undated,
        min(CAST(id AS text)) FILTER (WHERE is_undated) AS example,
        to_char(max(emitted_at) FILTER (WHERE is_undated) AT TIME ZONE 'UTC' + interval '1 microsecond',
@@ -8,7 +8,7 @@ SELECT count(*) FILTER (WHERE is_undated) AS undated,
         FROM produce_watermark AS w
         WHERE topic_name = :topic
           AND source IS DISTINCT FROM CAST(:query_source AS text)
-          -- Its runs show how far it looks back.
+          -- Derive the source's lookback from its recorded runs.
           AND watermark - (SELECT coalesce(max(r.watermark - r.since), '0')
                            FROM produce_run AS r
                            WHERE (r.topic_name, r.source, r.backfill) = (w.topic_name, w.source, w.backfill))

@@ -1,4 +1,4 @@
--- Lists what the topic has published: first the events that only BigQuery still has, in the query's order, then those of the outbox.
+-- Lists the topic's published events: first the events that only BigQuery still has, in query order, and then the events in the outbox.
 WITH event AS (
   SELECT DISTINCT ON (d.id)
          d.id, d.message_id, d.source, d.payload_hash, d.done_at, coalesce(o.created_at, d.done_at) AS emitted_at, o.seq, r.line,
@@ -20,7 +20,7 @@ placed AS (
   SELECT *,
          CASE
            WHEN seq IS NULL THEN line
-           -- Retention has kept it for longer than later events, because it was republished.
+           -- A republished event can stay in the outbox longer than later events, so sort it by its position in the query result.
            WHEN jsonb_exists(attributes, 'outbox_created_at') AND emitted_at < (SELECT max(emitted_at) FROM event WHERE seq IS NULL) THEN line
          END AS early
   FROM event

@@ -1,4 +1,4 @@
--- Lists the events that will reach the consumer through its subscription: those that are queued or due, and rows that produce has yet to read.
+-- Lists the events that the consumer will get from its subscription: unpublished events, due scheduled events, and unread BigQuery rows.
 WITH event AS (
   SELECT o.id, o.created_at, o.seq, CAST(NULL AS bigint) AS line, o.source, o.payload, o.attributes
   FROM pubsub_outbox_queue AS q
@@ -21,12 +21,12 @@ WITH event AS (
 )
 INSERT INTO history (id, emitted_at, seq, line, source, payload_hash, is_waived, key)
 SELECT id, created_at, seq, line, source, substr(sha256(payload), 1, 16),
-       -- Without --calls-from, these keep what an earlier run has decided.
+       -- Without --calls-from, is_waived is NULL, which keeps the decision of an earlier run of inbox-history.
        created_at < nullif(CAST(:calls_from AS timestamptz), 'infinity'),
        CASE
          WHEN :key_parts = 'attributes.outbox_id' THEN CAST(id AS text)
          ELSE inbox_message_key(:key_parts, payload, CAST(coalesce(attributes, '{}') || jsonb_build_object('outbox_id', id) AS json), NULL)
        END
 FROM event
--- A row with invalid attributes may be corrected.
+-- Include rows with invalid attributes, because they may still be corrected and emitted.
 WHERE (attributes @> CAST(:attributes AS jsonb)) IS NOT FALSE

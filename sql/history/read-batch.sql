@@ -1,4 +1,4 @@
--- Returns one batch of the history for the function inbox_store_history.
+-- Returns one batch of the topic's past events, as JSON for the function inbox_store_history.
 SELECT count(*) AS size,
        jsonb_agg(jsonb_build_object(
          'seq', position, 'key', message.key, 'payload', encode(event.payload, 'base64'), 'attributes', sent, 'ordering_key', event.ordering_key,
@@ -11,7 +11,8 @@ CROSS JOIN LATERAL (
   UNION ALL
   SELECT payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key FROM source_row WHERE line = h.line AND h.seq IS NULL
   OFFSET 0) AS event
--- No earlier delivery to this consumer can have made a call or emitted an event, unless a restore has made it forget that.
+-- Remove the attributes that warn of an earlier delivery, because the event is new to this consumer. After a restore, keep outbox_doubt,
+-- because the record of an earlier call or follow-up event may have been lost.
 CROSS JOIN LATERAL (
   SELECT event.attributes - 'outbox_created_at' - CASE WHEN :is_restored THEN '{}' ELSE ARRAY['outbox_doubt'] END
            || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes

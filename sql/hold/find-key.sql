@@ -1,4 +1,4 @@
--- Returns whether the database has what a process has committed for a message: its key, or else its stored copy or its call.
+-- Returns whether the database still has a row that a process committed for a message: its inbox entry, stored copy or call record.
 SELECT EXISTS (
   SELECT FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = :key
   UNION ALL

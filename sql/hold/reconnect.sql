@@ -1,5 +1,5 @@
--- Looks for the last heartbeat of a process, and holds the database if that or some of its work is missing. Returns whether the
--- database is held, or has been while the process was away.
+-- Puts the database on hold if it has lost the last heartbeat or other committed work of a reconnecting process. Returns whether the
+-- database is on hold, or was on hold while the process was disconnected.
 SELECT twinbox_check_database(NULL, :process, CASE
          WHEN was_restored THEN NULL
          WHEN :hasLostWork THEN 'lost work'

@@ -1,2 +1,2 @@
--- Erases a batch of the consumer's messages that were discarded longer ago than the retention. Their keys stay.
+-- Erases the content of a batch of the consumer's discarded messages whose retention period is over. Their message keys are kept.
 SELECT inbox_erase_discarded(:#${properties:twinbox.consumer}, CAST(:#${properties:twinbox.maintain.payload-retention} AS interval))

@@ -1,4 +1,4 @@
--- Erases the groups that old results of reconcile name, such as customers and their sums. The results and their overall totals stay.
+-- Erases the example differences, such as customers and their sums, from old reconcile results. The overall totals are kept.
 UPDATE reconcile_result
 SET examples = '[]'
 WHERE checked_at < now() - interval '35 days'

@@ -12,5 +12,5 @@ SELECT s.consumer, s.name AS pair,
        extract(EPOCH FROM now() - s.unconfirmed_since) AS unconfirmed_seconds
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
--- A query without a consumer in its folder is recorded as TOPIC/SOURCE.
+-- If a query's folder has no consumer, its reconcile results have TOPIC/SOURCE as their consumer name.
 WHERE s.consumer = :consumer OR :consumer = '' AND starts_with(s.consumer, :topic || '/')

@@ -40,7 +40,7 @@ FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.o
       FROM twinbox_resolve(:topic, :source, :consumer, :key_parts, ARRAY(SELECT twinbox_split(:ids)))
       GROUP BY given
       ORDER BY array_position(ARRAY(SELECT twinbox_split(:ids)), given)) AS wanted
--- OFFSET has PostgreSQL look up one event at a time.
+-- OFFSET 0 makes PostgreSQL look up one event at a time, instead of scanning the tables.
 LEFT JOIN LATERAL (SELECT * FROM inbox_message WHERE id = wanted.stored OFFSET 0) AS l ON true
 CROSS JOIN LATERAL (SELECT coalesce(l.consumer, :consumer), coalesce(l.key, wanted.key)) AS message (consumer, key)
 LEFT JOIN LATERAL (SELECT * FROM transactional_inbox WHERE consumer = message.consumer AND idempotency_key = message.key OFFSET 0) AS i ON true

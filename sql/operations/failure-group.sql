@@ -3,7 +3,7 @@
 -- @group      The group's id, as the operation failures shows it
 -- @limit=100  The maximum number of rows to show
 SELECT f.id, n.event_key, n.type, f.key,
-       -- A consumer that keeps no order does not store the ordering key.
+       -- A consumer without message ordering does not store the ordering key, so fall back to the ordering key in the outbox.
        coalesce(f.ordering_key, (SELECT o.ordering_key
                                  FROM transactional_inbox_dead_letter AS l
                                  JOIN pubsub_outbox AS o ON o.id = inbox_event_id(l.attributes)

@@ -5,11 +5,11 @@
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)
   UNION
-  -- A restore has lost the topic of a consumer that began after the backup.
+  -- Include consumers whose topic is unknown. A restore erases the topic of a consumer that first ran after the backup.
   SELECT consumer FROM transactional_inbox_consumer
   WHERE began_at IS NOT NULL AND consumer NOT IN (SELECT consumer FROM twinbox_consumers('', '', NULL))
 ),
--- The first of an ordering key holds back the others.
+-- For the first message or event of each ordering key, count the later ones that it holds back.
 line AS (
   SELECT 'inbox' AS part, min(id) AS place, count(*) FILTER (WHERE due_at IS NULL) AS waiting
   FROM transactional_inbox_dead_letter
@@ -44,7 +44,7 @@ export AS MATERIALIZED (
 )
 SELECT group_id AS "group", name, g.state, count, holds_back, first.event_key, first.type, first_at, last_at, call_state, part, error,
        concat_ws(' ', r.advice, export.advice) AS advice,
-       -- The console cannot act for the consumer of another topic.
+       -- Offer no repairs for a consumer of another topic, because the console cannot run them.
        CASE WHEN part = 'outbox' OR name IN (TABLE consumer) THEN r.repairs END AS repairs,
        CASE WHEN part = 'inbox' AND name <> :consumer AND (:consumer <> '' OR is_in_doubt) THEN 'TWINBOX_CONSUMER=' || name END AS repair_with,
        nullif(at_most_once, false) AS at_most_once, rows_without_limit

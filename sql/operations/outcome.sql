@@ -6,12 +6,12 @@ WITH repair AS (
 ),
 followed AS (
   SELECT CASE
-           -- Its row is deleted when a message takes effect.
+           -- Applying a stored message deletes its row, so a missing row means that the message was applied.
            WHEN m.id IS NULL THEN 'applied'
            WHEN m.state IN ('applied', 'discarded') THEN m.state
            WHEN m.replay THEN 'pending'
            WHEN m.state = 'held back' THEN m.state
-           -- Messages that are replayed together often wait for each other's rows.
+           -- Messages that are replayed together often wait for each other's row locks, so a lock wait does not count as a failure.
            WHEN m.state = 'retrying' AND (SELECT waited_at = last_dead_at FROM transactional_inbox_dead_letter WHERE id = m.id) THEN 'pending'
            WHEN m.state = 'dead' OR m.last_failed_at > r.at THEN 'failed again'
            ELSE 'pending'

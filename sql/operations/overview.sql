@@ -4,11 +4,11 @@ WITH consumer AS (
   SELECT *
   FROM twinbox_consumers(:topic, :consumer, :key_parts) AS known
   LEFT JOIN transactional_inbox_consumer USING (consumer)
-  -- A consumer has been removed if its retention is deleted, it has not run for a day, and nothing is stored for it.
+  -- Hide removed consumers. A consumer counts as removed if it has no retention entry, no stored messages, and has not run for a day.
   WHERE consumer = :consumer OR consumer IN (SELECT consumer FROM twinbox_retention) OR (seen_at < now() - interval '1 day') IS NOT TRUE
      OR EXISTS (SELECT FROM transactional_inbox_dead_letter AS l WHERE l.consumer = known.consumer AND discarded_at IS NULL)
 ),
--- The subscription's backlog is not in the database. The newest events tell whether it has one.
+-- The database does not know a subscription's backlog, so estimate it by checking which of the newest events have arrived.
 recent AS MATERIALIZED (
   SELECT CAST(id AS text) AS key, (SELECT done_at FROM pubsub_outbox_done WHERE id = o.id AND message_id IS NOT NULL)
   FROM pubsub_outbox AS o
@@ -47,7 +47,7 @@ fact (step, name, state, count, since, error) AS (
   UNION ALL
   SELECT 4, consumer, CASE WHEN seen_at > now() - interval '1 minute' THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL FROM consumer
   UNION ALL
-  -- The local run keeps a session with this name open while it cannot load an edit.
+  -- While the local run cannot load an edited handler, it keeps a database session open whose name starts with "twinbox outdated".
   SELECT 4, consumer, 'running an old handler', NULL, seen_at, 'The edit has errors or needs a migration. See the output of the local run.'
   FROM consumer
   WHERE 'twinbox outdated ' || md5(consumer) IN (SELECT application_name FROM pg_stat_activity WHERE datname = current_database())
@@ -77,7 +77,7 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM reconcile_status() AS s
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
-  -- A query without a consumer in its folder is recorded as TOPIC/SOURCE.
+  -- If a query's folder has no consumer, its reconcile results have TOPIC/SOURCE as their consumer name.
   WHERE s.consumer IN (SELECT consumer FROM consumer) OR starts_with(s.consumer, :topic || '/')
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,

@@ -19,7 +19,7 @@ counted (what, name, minute, events) AS (
   WHERE created_at >= since
   GROUP BY 2, 3
   UNION ALL
-  -- Discarding or erasing a message also puts its key into the inbox.
+  -- Subtract discarded and erased messages, because their keys are in the inbox although they were not applied.
   SELECT 'applied', consumer, date_trunc('minute', discarded_at), -count(idempotency_key)
   FROM transactional_inbox_dead_letter, span
   WHERE discarded_at >= since

@@ -2,7 +2,7 @@
 -- balanced. The amounts are shown as JSON.
 SELECT s.consumer, s.name, s.state, verdict.checked_at, verdict.since, verdict.until, verdict.groups, verdict.differing,
        verdict.totals, verdict.examples, verdict.reason, s.balanced_at, s.unconfirmed_since,
-       -- A later run that had no verdict
+       -- The later_ columns describe the latest run of reconcile if its result was neither "balanced" nor "different".
        later.checked_at AS later_at, later.result AS later_result, later.reason AS later_reason
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict

@@ -38,7 +38,7 @@ exact AS (
        outbox_origin(id)
   WHERE topic_name IN (TABLE topic)
 ),
--- INV-77 finds INV-770 only if it finds nothing else.
+-- A prefix that ends in the middle of a word is a fallback: a search for INV-77 finds INV-770 only if nothing else matches.
 event (id, is_exact) AS (
   WITH selected (name) AS (SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END),
        story AS (SELECT id, true FROM exact UNION ALL SELECT outbox_keys_from(name, :for, true, :limit), false FROM selected)
@@ -56,10 +56,10 @@ message AS (
         LEFT JOIN twinbox_consumers(topic_name, CASE topic_name WHEN :topic THEN :consumer ELSE '' END, :key_parts) ON true) AS found
   GROUP BY event, consumer, key, CASE WHEN key IS NULL THEN id END
 ),
--- OFFSET has PostgreSQL look up one event at a time, instead of reading the whole history.
+-- OFFSET 0 makes PostgreSQL look up one event at a time, instead of scanning all past events.
 newest AS (
   SELECT m.event, m.consumer, m.key, l.id, m.rows_without_limit, o.seq, o.is_cancelled, s.due_at, at,
-         -- The events of an ordering key keep their order, even if a later one's transaction began earlier.
+         -- Sort the events of an ordering key in outbox order, even if the transaction of a later event began earlier.
          max(at) OVER (PARTITION BY o.topic_name, coalesce(o.ordering_key, CAST(m.event AS text)) ORDER BY o.seq) AS place
   FROM message AS m
   LEFT JOIN LATERAL (SELECT * FROM pubsub_outbox WHERE id = m.event OFFSET 0) AS o ON true

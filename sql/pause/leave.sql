@@ -1,3 +1,4 @@
--- Deletes the row of a process that ends, and those that crashes have left behind. A process that misses its row after an outage holds the database.
+-- Deletes the heartbeat of a process that is stopping, and heartbeats that crashes left over 30 days ago. Newer heartbeats must stay,
+-- because a process that cannot find its heartbeat after an outage puts the database on hold.
 DELETE FROM twinbox_process
 WHERE id = ? OR seen_at < now() - interval '30 days'

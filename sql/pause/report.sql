@@ -1,4 +1,4 @@
--- Says that this process is alive, and for which pause it has finished its work.
+-- Writes the heartbeat of this process, including the id of the pause, if any, for which the process has stopped working.
 INSERT INTO twinbox_process (id, part, name, process, confirmed, beat)
 VALUES (?, ?, ?, ?, CAST(? AS uuid), CAST(? AS bigint))
 ON CONFLICT ON CONSTRAINT twinbox_process_pkey

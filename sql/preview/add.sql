@@ -1,4 +1,4 @@
--- Notes one page of rows, judged as sql/produce/queue-events.sql judges them.
+-- Saves one page of query rows in a temporary table, and validates them in the same way as sql/produce/queue-events.sql.
 INSERT INTO previewed
 SELECT :page, line, CASE WHEN refusal IS NULL THEN id ELSE CAST(md5(concat_ws(chr(31), topic_name, source, event_key, payload_hash, attributes)) AS uuid) END,
        payload_hash, known_hash, refusal, event_key, watermark, CAST(fields AS text[]), content.*

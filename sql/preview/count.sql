@@ -1,4 +1,4 @@
--- Counts the rows by what a run does with them. Each event counts once in a state, and its further rows are repeated.
+-- Counts the query's rows by what produce would do with them. An event counts once per state, and its extra rows count as "repeated".
 SELECT name AS state, coalesce(rows, 0) AS rows, meaning, example
 FROM (VALUES (1, 'new', 'would be queued'),
              (2, 'known', 'queued or discarded before, so not sent again'),

@@ -3,7 +3,7 @@ CREATE TEMPORARY TABLE previewed (
   page int, line bigint, id uuid, payload_hash bytea, known_hash bytea, refusal text, event_key text, watermark timestamptz,
   fields text[], topic_name text, ordering_key text, attributes text, payload bytea);
 
--- The first row of a new event is the one that is sent, so the others are compared with it.
+-- produce emits only the first row of a new event, so compare later rows of the same event with the first row.
 CREATE TEMPORARY VIEW judged AS
 SELECT *,
        CASE WHEN refusal IS NOT NULL THEN CASE WHEN row_number() OVER event = 1 THEN 'rejected' END

@@ -1,4 +1,4 @@
--- Returns how many bytes a query of preview may be billed for, and the range of the next run unless one is given.
+-- Returns the limit on billed bytes for the preview's query, and the time range to read, by default that of the next run of produce.
 WITH today AS (
   SELECT produce_billed_today(:topic, :source) + CAST(coalesce(sum(coalesce(bytes_billed, max_bytes_billed)), 0) AS bigint) AS billed
   FROM produce_preview

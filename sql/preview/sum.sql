@@ -1,8 +1,8 @@
--- Adds up the new events. Their first :by fields name the group, and the others are amounts.
+-- Adds up the amounts of the new events by group. An event's first fields are the --by columns, and the remaining fields are amounts.
 WITH total AS (
   SELECT fields[1 : (:by)] COLLATE "C" AS names, i, count(*) AS events, sum(amount) AS amount, count(*) - count(amount) AS missing
   FROM judged
-  -- Without amounts, this is one field that does not exist.
+  -- If there are no amount fields, generate one index past the end of the array, so that the events are still counted.
   CROSS JOIN generate_series(:by + 1, greatest(:by + 1, cardinality(CAST(:fields AS text[])))) AS i
   CROSS JOIN LATERAL (SELECT CASE WHEN fields[i] ~ :number THEN CAST(fields[i] AS numeric) END) AS number (amount)
   WHERE state = 'new'

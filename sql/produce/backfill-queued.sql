@@ -1,4 +1,4 @@
--- Returns how many events a backfill has queued since it was last complete. Attempts that failed count too.
+-- Returns how many events a backfill has emitted since it last ran to completion, including the events of failed runs.
 WITH run AS (
   SELECT r.started_at, r.rows_queued, r.until = w.until AND r.finished_at IS NOT NULL AND r.error IS NULL AS completed
   FROM produce_watermark AS w

@@ -1,11 +1,11 @@
--- Returns, for each source of these topics, the first moment after the rows that it has read, as twinbox.produce.from takes it.
+-- Returns, for each source of the given topics, the time just after the newest row read, in the format of twinbox.produce.from.
 SELECT topic_name, source, to_char(max(read) AT TIME ZONE 'UTC' + interval '1 microsecond', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
 FROM (SELECT topic_name, source, watermark
       FROM produce_watermark
-      -- A backfill's watermark is the end of its range, which may be long after its last row. Its runs know better, until they are deleted.
+      -- A backfill's watermark may be far later than its newest row, so use the watermark only if the backfill's runs have been deleted.
       WHERE backfill = '' OR (topic_name, source, backfill) NOT IN (SELECT topic_name, source, backfill FROM produce_run)
       UNION ALL
-      -- A run that has failed has not moved the watermark.
+      -- Include the newest row of each run, because a failed run reads rows without advancing the watermark.
       SELECT topic_name, source, newest FROM produce_run WHERE newest IS NOT NULL) AS position (topic_name, source, read)
 WHERE topic_name = ANY (:topics)
 GROUP BY topic_name, source

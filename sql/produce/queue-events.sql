@@ -1,4 +1,4 @@
--- Queues one page of rows in a transaction of its own: new events go to the outbox, invalid rows to produce_reject.
+-- Emits one page of query rows in its own transaction: new events go to the outbox, and invalid rows to produce_reject.
 WITH page AS MATERIALIZED (
   SELECT c.*, known_hash, CASE WHEN c.refusal IS NULL THEN CAST(c.attributes AS jsonb) END AS parsed
   FROM produce_check_rows(:#${properties:topic.name}, :#${properties:twinbox.source},
@@ -9,15 +9,15 @@ WITH page AS MATERIALIZED (
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key)
   SELECT id, topic_name, source, event_key, payload,
-         -- A row from before a recent restore may have been sent in the time that was lost.
+         -- A row from before a recent restore may already have been published after the backup, so mark its event as in doubt.
          CASE WHEN watermark < restore.until THEN outbox_attributes(parsed) || outbox_doubt(least(watermark, restore.backup)) ELSE outbox_attributes(parsed) END,
          ordering_key
   FROM page, (SELECT min(backup), max(doubt_until) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days') AS restore (backup, until)
-  -- The setting spares the outbox's trigger a second check.
+  -- Setting twinbox.checked tells the outbox's trigger not to validate the rows a second time.
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
     AND (SELECT CASE WHEN :#${properties:twinbox.produce.until} <> '' THEN produce_refuse_copies(
            :#${properties:topic.name}, :#${properties:twinbox.source}, ARRAY(SELECT event_key FROM page WHERE known_hash IS NULL)) END) IS NULL
-  -- Only a page with ordering keys needs the order of its rows. By id, two runs that queue the same rows cannot deadlock.
+  -- Insert in id order, so that two runs with the same rows cannot deadlock. A page with ordering keys must keep the query's order.
   ORDER BY CASE WHEN NOT EXISTS (SELECT FROM page WHERE ordering_key IS NOT NULL) THEN id END, line
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING
   RETURNING id
@@ -51,6 +51,6 @@ SET bytes_billed = CAST(:#${variable.bytesBilled} AS bigint),
     rows_queued = rows_queued + (SELECT count(*) FROM queued),
     rows_changed = rows_changed + (SELECT count(*) FROM changed),
     rows_rejected = rows_rejected + (SELECT count(*) FROM rejected),
-    -- The watermark must not follow a row that is dated in the future: it would hide others.
+    -- Ignore rows that are dated in the future. If the watermark advanced to them, later runs would skip rows.
     newest = greatest(newest, (SELECT max(watermark) FILTER (WHERE watermark <= started_at) FROM page))
 WHERE run_id = CAST(:#${variable.run[run_id]} AS uuid)

@@ -1,9 +1,9 @@
--- Decides whether events that have not arrived after 15 minutes are lost, or may be waiting in Pub/Sub, which keeps them for the subscription's retention.
--- Pub/Sub has no order across keys, so they are lost only if the consumer is reading, and no longer gets old events.
+-- Decides whether events that have not arrived after 15 minutes are lost, or may still be in the subscription. Pub/Sub has no order across
+-- keys, so within its retention period, events count as lost only if the consumer is reading and no longer receives old events.
 WITH sight AS (
   SELECT :has_outbox AND :consumer <> '' AND NOT (:is_separate AND :key_parts <> 'attributes.outbox_id') AS sees_events
 ),
--- Most events are applied at once. Comparing a few hours at a time takes those out, without a look into an index for each of them.
+-- Most events are applied promptly. Exclude them by comparing outbox and inbox a few hours at a time, to avoid an index lookup per event.
 not_applied_at_once AS (
   SELECT CAST(key AS uuid) AS id
   FROM generate_series(greatest(now() - make_interval(days => :retention_days), CAST(:from AS timestamptz) - interval '1 hour'), now(), interval '3 hours') AS start,
@@ -36,7 +36,7 @@ arrival (done_at, arrived_at) AS (
         UNION ALL SELECT key, last_failed_at FROM inbox_message WHERE consumer = :consumer) AS message (key, at)
   WHERE :key_parts = 'attributes.outbox_id' AND (TABLE sight) AND at > now() - interval '15 minutes'
   UNION ALL
-  -- A consumer's own key does not lead to its event. So this goes through all events, but only if some are missing.
+  -- An event cannot be looked up by a custom message key, so scan all recent events, but only if some events are missing.
   SELECT done_at, reconcile_arrival(:consumer, :key_parts, id)
   FROM pubsub_outbox_done
   WHERE :key_parts <> 'attributes.outbox_id' AND EXISTS (TABLE missing)
@@ -52,7 +52,7 @@ verdict AS (
     AND arrived_at > greatest(now() - interval '15 minutes', done_at + interval '5 minutes')
 )
 SELECT lost_before, coalesce(sum(count) FILTER (WHERE done_at >= lost_before), 0) AS waiting, 0 AS moving, 0 AS stuck, NULL AS cause, NULL AS republish_from, '' AS scheduled_topics,
-       -- Without the events, assume that what was in Pub/Sub when the consumer stopped is still there.
+       -- If the outbox's events cannot be checked, assume that the backlog from when the consumer stopped is still in Pub/Sub.
        CASE WHEN (TABLE sight) THEN min(created_at) FILTER (WHERE done_at >= lost_before)
             ELSE least(CAST(:paused_at AS timestamptz), :stopped_at) - interval '15 minutes' END AS waiting_since,
        coalesce(sum(count) FILTER (WHERE done_at < lost_before AND is_early IS NOT TRUE), 0) AS lost

@@ -1,12 +1,13 @@
--- Says whether a consumer has been reading for the last 15 minutes, and how it began. It has only been seen once its row exists.
+-- Returns whether a consumer has been reading for the last 15 minutes, when it first ran, and its first message keys. A consumer without a
+-- row in transactional_inbox_consumer has never been seen running.
 SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at END AS stopped_at,
        p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
-       -- A consumer that was first seen during a restore may have begun at any time since the backup.
+       -- A consumer that was first seen during a restore may have started at any time since the backup, so use the backup's time.
        least(began_at, (SELECT min(backup) FROM twinbox_restore WHERE began_at BETWEEN backup AND doubt_until)) AS began_at,
        twinbox_is_held(:consumer) AS is_held,
-       -- Erasing an event records its key, also if the consumer has never got it.
+       -- Leave out erased events, because erasing puts the message key into the inbox even if the consumer never received the event.
        ARRAY((SELECT idempotency_key
               FROM unnest(reconcile_first_keys(:consumer)) AS idempotency_key
               WHERE NOT EXISTS (SELECT FROM inbox_message

@@ -1,10 +1,10 @@
--- Creates the temporary tables in which a consumer's amounts are compared. "names" has the values of the columns that name a group.
+-- Creates the temporary tables for comparing a consumer's amounts. The column "names" holds the values of the grouping columns.
 SET work_mem = '64MB';
 SET timezone = 'UTC';
--- A policy that would hide rows causes an error instead.
+-- Raise an error if a row-level security policy would hide rows from the totals.
 SET row_security = off;
 
--- A row for each total of each row of both statements.
+-- twinbox_amount has one row for each amount that the BigQuery or the PostgreSQL totals query returns.
 CREATE TEMPORARY TABLE twinbox_amount (names text[] COLLATE "C", total int, bigquery numeric, postgres numeric, watermark timestamptz);
 
 CREATE TEMPORARY TABLE twinbox_difference (pair text, names text[] COLLATE "C", total int, bigquery numeric, postgres numeric);

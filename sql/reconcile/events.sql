@@ -1,4 +1,5 @@
--- Notes where each event of a time span is seen: 1 in BigQuery (source_event), 2 published, 4 applied, 8 in the outbox, 16 in need of a closer look.
+-- Records where each event of a time range is found, as bit flags: 1 in BigQuery (source_event), 2 published, 4 applied, 8 in the outbox,
+-- 16 in a state that follow.sql has to examine.
 INSERT INTO sighting (id, place, event_key, watermark)
 SELECT outbox_event_id(:topic, :source, event_key), 1, event_key, watermark FROM source_event
 UNION ALL
@@ -6,7 +7,7 @@ SELECT *, NULL, NULL
 FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub_outbox_done WHERE topic_name = :topic AND done_at >= :from AND done_at < :until
       UNION ALL
       SELECT CAST(idempotency_key AS uuid), 4 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND created_at < :until
-        -- twinbox_uuid would take several times as long.
+        -- Recognise UUIDs by pattern, because the function twinbox_uuid would take several times as long.
         AND idempotency_key LIKE '________-____-____-____-____________' AND idempotency_key !~ '[^0-9a-f-]' AND length(replace(idempotency_key, '-', '')) = 32
       UNION ALL
       SELECT id, 8 FROM pubsub_outbox WHERE topic_name = :topic AND created_at >= :from AND created_at < :until
@@ -19,5 +20,5 @@ FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub
       UNION ALL
       SELECT id, 16 FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash
       OFFSET 0) AS seen (id, place)
--- Keys of another form are from other publishers.
+-- Skip message keys that are not UUIDs, because they come from publishers other than Twinbox.
 WHERE id IS NOT NULL

@@ -1,12 +1,12 @@
--- Says how far the events of one slice of events.sql have come on their way from BigQuery through the outbox and Pub/Sub to the consumer.
+-- Records how far each event has got from BigQuery to the consumer. Runs once for each partition of the table that events.sql fills.
 WITH event AS MATERIALIZED (
   SELECT id, min(event_key) AS event_key, count(*) FILTER (WHERE place = 1) AS copies, min(watermark) AS watermark,
-         -- Published and applied, and nothing else. Such events are only counted.
+         -- An event is done if it was published and applied, with nothing unusual. Done events are counted, but not examined further.
          bit_or(place) & 22 = CASE WHEN coalesce(:consumer, '') = '' THEN 2 ELSE 6 END AND count(*) FILTER (WHERE place = 1) < 2 AS is_done
   FROM sighting_slice
   GROUP BY id
 ),
--- The first of each ordering key, if it is dead. It holds back the others until an operator acts.
+-- Find the ordering keys whose first stored message is a dead letter, which holds back the later messages until it is repaired.
 dead_letter AS MATERIALIZED (
   SELECT ordering_key, id, key
   FROM (SELECT DISTINCT ON (ordering_key) ordering_key, id, key, state, replay
@@ -44,7 +44,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN dead_event.id IS NOT NULL THEN 'held back by a dead event'
          WHEN q.seq IS NOT NULL THEN 'queued'
          WHEN d.id IS NOT NULL AND coalesce(:consumer, '') = '' THEN 'published'
-         -- The subscription's longest retry delay is 10 minutes. A message that failed longer ago is not tried again.
+         -- Pub/Sub redelivers within 10 minutes, so a message counts as "failing" only if its last failure is recent.
          WHEN f.last_failed_at > now() - interval '15 minutes' THEN 'failing'
          WHEN d.done_at > now() - interval '15 minutes' THEN 'in flight'
          WHEN d.done_at >= :lost_before THEN CASE WHEN CAST(:paused_at AS timestamptz) IS NULL THEN 'waiting' ELSE 'paused' END
@@ -55,13 +55,13 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN r.event_key IS NOT NULL THEN 'rejected'
          WHEN e.watermark < start.beginning THEN 'before the start'
          WHEN e.event_key IS NULL THEN 'rejected'
-         -- Each run of produce also reads the lookback before its watermark.
+         -- A row is "missing" only if it is older than the lookback, because the next run of produce still reads newer rows.
          WHEN e.watermark < w.watermark - CAST(:lookback AS interval) THEN 'missing'
          ELSE 'unread'
        END,
        start.beginning
 FROM event AS e
--- With OFFSET 0, the large tables are not read in full for each slice.
+-- OFFSET 0 forces index lookups, so that the large tables are not scanned once for each partition of events.
 LEFT JOIN LATERAL (SELECT id, seq, topic_name, created_at FROM pubsub_outbox WHERE id = e.id OFFSET 0) AS o ON true
 LEFT JOIN pubsub_outbox_queue AS q ON q.seq = o.seq
 LEFT JOIN LATERAL (SELECT id, topic_name, done_at, discard_reason FROM pubsub_outbox_done WHERE id = e.id OFFSET 0) AS d ON true

@@ -1,4 +1,5 @@
--- Returns the time in BigQuery before which every row has become an event that has settled. Events from :waiting_since on may not have.
+-- Returns the BigQuery timestamp before which amounts are final: every earlier row has been emitted, and its event is no longer in flight.
+-- Events that were emitted at or after waiting_since may still be in flight.
 WITH source AS (
   SELECT source, max(started_at) AS last_run,
          -- A run that has succeeded has read all rows, except those that may still appear within its lookback.
@@ -10,21 +11,22 @@ WITH source AS (
 ),
 scheduled AS (
   SELECT coalesce(read_at - lookback, 'epoch') AS until, lookback,
-         -- Until its next run is due, a source with a schedule is up to date, however long ago it was read.
+         -- A source with a schedule counts as up to date until its next run is overdue, however long ago it was last read.
          CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at
   FROM source
   LEFT JOIN (SELECT source, overdue FROM produce_schedule WHERE topic_name = :topic AND seen_at > now() - interval '2 days') AS own USING (source)
-  -- Others are no longer in use.
+  -- Ignore retired sources, which have no schedule and last ran over two days before the topic's latest run.
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
-  -- The events come from a service, from another consumer, or from another database.
+  -- If produce has no runs here, the events come from a service, a consumer or another database. Allow them at least a day to arrive.
   SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (
-           -- The events of a backfill are from the past, and those of a quiet table may be. A run that has not ended after two hours has died.
+           -- A backfill or a rarely updated table can emit old rows, so a run's time range is not final while its events may be in flight.
+           -- A run that has not finished after two hours counts as crashed.
            SELECT min(since)
            FROM produce_run
            WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)
@@ -36,7 +38,7 @@ settled AS (
 )
 SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
        :waiting > 0 OR greatest(current_at - until, now() - others_until) >= lookback + interval '2 days' AS is_behind,
-       -- In one database, a row and its event are committed together.
+       -- If the source rows and the outbox share a database, a row and its event commit together, so no lookback is needed.
        CASE WHEN is_quiet AND :has_outbox AND NOT :is_separate THEN :waiting_since ELSE until END AS settled_in_postgres,
        coalesce(:cause, CASE
          WHEN :waiting > 0 THEN format('The consumer is down, has just come back, or is still applying old events. Events that wait for it: %s.', :waiting)

@@ -1,4 +1,4 @@
--- Returns where the span begins. By default, that is the previous period, or earlier if a pair has something open from before it.
+-- Returns the start of the time range to reconcile: by default the previous period, or earlier if older totals differ or are unchecked.
 WITH pair AS (
   SELECT min(since) FILTER (WHERE result = 'balanced') AS balanced,
          coalesce(max(until) FILTER (WHERE scheduled AND (result = 'balanced' AND unsettled = 0 OR accepted_at IS NOT NULL)),

@@ -1,4 +1,4 @@
--- The states of follow.sql, in the order in which events go through them, with what happens next or what is wrong.
+-- Lists the event states that follow.sql assigns, in display order, each with a text that says what happens next or what is wrong.
 SELECT *
 FROM (VALUES
   (1, 'applied', 'final', NULL),

@@ -1,4 +1,4 @@
--- Counts the rows of follow.sql by state, and returns which are at fault, and the command that repairs them.
+-- Counts the events from follow.sql by state. For each state that needs repair, returns the affected events and the repair command.
 WITH event AS NOT MATERIALIZED (
   SELECT *, CASE WHEN progress NOT IN ('applied', 'published') THEN progress WHEN duplicated THEN 'duplicated' WHEN changed THEN 'changed' ELSE progress END AS state,
          CASE WHEN progress LIKE 'held back by%' THEN held_by ELSE coalesce(event_key, CAST(id AS text), '(no event_key)') END AS name
@@ -16,14 +16,14 @@ SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]
             ELSE ARRAY(SELECT name FROM event WHERE state = s.state ORDER BY name LIMIT :limit) END AS names,
        CASE WHEN s.kind <> 'fault' THEN 0 WHEN holders <> '{}' THEN cardinality(holders) ELSE c.events END AS named,
-       -- The earliest row whose event may still take effect
+       -- open_since is the timestamp of the earliest BigQuery row whose event may still be applied.
        CASE WHEN s.kind = 'pending' THEN first_watermark
             WHEN s.state IN ('missing', 'rejected', 'lost') THEN coalesce(first_watermark, 'epoch') END AS open_since,
        CASE WHEN is_unsafe IS NOT TRUE THEN CAST(:program AS text) END || ' ' || CASE s.state
-         -- Whole days, because the query may filter by a DATE. But nothing from before the start.
+         -- Backfill whole days, because the query may filter by a DATE, but never start before twinbox.produce.from.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
-         -- Up to 100 are named; of more, all that are dead or were published in the same time.
+         -- A repair command lists up to 100 ids. For more events, it covers all dead events, or the whole time range of the lost events.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)
          WHEN 'dead letter' THEN 'inbox-replay --reason=reconcile'
          WHEN 'changed' THEN concat('accept-changed --reason=reconcile', ' --ids=' || ids)

@@ -1,11 +1,12 @@
--- Adds the events that this database knows to be on their way to a consumer, or stuck. All from before waiting_since have settled.
+-- Adds this database's in-flight and stuck events to a consumer's counts. No event from before waiting_since is still in flight.
 SELECT :moving + count(*) FILTER (WHERE NOT stuck) AS moving,
        :stuck + count(*) FILTER (WHERE stuck) AS stuck,
        least(now(), min(created_at) FILTER (WHERE NOT stuck), :waiting_since) AS waiting_since,
        coalesce(:cause, (SELECT min(part || ' of ' || name || ' is paused.') FROM twinbox_pause WHERE name = CASE part WHEN 'consume' THEN :consumer ELSE :topic END)) AS cause,
-       -- Any of them may lead to an amount, also through other consumers.
+       -- List all topics with scheduled events, because any scheduled event may change the ledger, directly or through follow-up events.
        concat_ws(',', :scheduled_topics, (SELECT string_agg(topic_name, ',') FROM (SELECT DISTINCT topic_name FROM pubsub_outbox_scheduled) AS each)) AS scheduled_topics,
-       -- A republished event reaches every consumer, also one that began after it, or would not recognise it.
+       -- Events from before republish_from are unsafe to republish: they would also reach a consumer that started later, or that would not
+       -- recognise them as duplicates.
        greatest(:republish_from, (
          SELECT max(CASE WHEN (SELECT count(*) > 1 OR min(value) LIKE '%message-id%' FROM twinbox_name WHERE setting = 'twinbox.consume.key' AND used_by = consumer) THEN now()
                          WHEN consumer <> :consumer THEN began_at END)

@@ -1,8 +1,8 @@
--- Returns whether a repair that has changed nothing has found any of its ids, as it does when it is repeated.
+-- Returns whether any id that was passed to a repair exists. If the repair changed nothing, this tells a repeated repair from a wrong id.
 WITH asked AS (
   SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
 )
--- A group that still has members belongs to somebody else.
+-- A group of failures counts only if an earlier repair emptied it. A group that still has members belongs to another topic or consumer.
 SELECT EXISTS (SELECT FROM asked
                WHERE EXISTS (SELECT FROM twinbox_audit WHERE asked.id = ANY (groups))
                  AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
@@ -14,7 +14,7 @@ SELECT EXISTS (SELECT FROM asked
            LEFT JOIN inbox_message AS m ON m.id = r.stored
            WHERE CASE
                    WHEN m.id IS NOT NULL THEN :consumer IN (m.consumer, '')
-                   -- Its row is deleted when a message takes effect.
+                   -- Applying a stored message deletes its row, so a known id counts as found even without a row.
                    WHEN r.kind = 'stored' THEN r.is_known
                    ELSE EXISTS (SELECT FROM transactional_inbox WHERE consumer = r.consumer AND idempotency_key = r.key)
                  END)

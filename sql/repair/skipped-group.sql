@@ -1,4 +1,4 @@
--- Says why a repair has found nothing in a group of failures.
+-- Explains why a repair of a group of failures changed nothing: the group is empty, or outside the repair's scope.
 SELECT coalesce(
   (SELECT CASE
             WHEN part <> :side THEN format('it is a group in the %s. failures says which repairs apply', part)

@@ -1,4 +1,5 @@
--- Returns whether a consume process has renewed the consumer's name lately, which it does every 10 seconds. NULL if none ever has.
+-- Returns whether a process has recently renewed the lease on the consumer's name, which happens every 10 seconds. Returns NULL if the
+-- consumer has never run.
 SELECT bool_or(seen_at > now() - interval '15 seconds')
 FROM transactional_inbox_consumer
 WHERE consumer = :consumer

@@ -1,4 +1,4 @@
--- Lists the consumers, with what they have recorded about themselves. A name is NULL if it is not certain.
+-- Lists the consumers with their recorded settings. topic and key_parts are NULL unless exactly one value is recorded.
 SELECT consumer AS name, topic, key_parts, CAST(repeat_call AS text) AS repeat_call,
        inbox_has_applied(consumer, 'infinity') AS has_begun
 FROM (SELECT used_by,
@@ -8,6 +8,6 @@ FROM (SELECT used_by,
       WHERE setting IN ('topic.name', 'twinbox.consume.key')
       GROUP BY used_by) AS known (consumer, topic, key_parts)
 FULL JOIN transactional_inbox_consumer USING (consumer)
--- Of a consumer that began after the backup, only maintain may be running.
+-- Include consumers that are known only from their maintain process, which can happen if they were added after the backup.
 FULL JOIN (SELECT DISTINCT consumer FROM twinbox_retention WHERE consumer <> '') AS maintained USING (consumer)
 ORDER BY consumer

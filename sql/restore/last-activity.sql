@@ -1,5 +1,5 @@
--- Returns when consume last worked with this database, if that was after the backup and before it was stopped. A restored database
--- knows nothing of that time.
+-- Returns when the consumer last used this database, if that was between the backup and the consumer's stop. A restored database has no
+-- activity in that time range, so a row suggests that the database was not restored to this backup.
 SELECT to_char(activity AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
 FROM greatest(
   (SELECT seen_at FROM transactional_inbox_consumer WHERE consumer = :consumer),

@@ -17,12 +17,12 @@ WITH event AS (
   LEFT JOIN inbox_message AS m ON m.consumer = :consumer AND m.key = message.key
   WHERE o.topic_name = :topic
     AND o.attributes @> CAST(:attributes AS jsonb)
-    -- An event in the queue may have been published, too: the record of that is written afterwards.
+    -- Include events that are still in the queue, because dispatch may have published them without recording it yet.
     AND (q.seq IS NOT NULL OR d.message_id IS NOT NULL AND d.done_at >= :from)
 ),
 in_its_key AS (
   SELECT *,
-         -- created_at is the start of a transaction, so it need not follow the order.
+         -- created_at is a transaction's start, and may be out of order. So an event is also affected if a later event of its key is.
          early OR ordering_key IS NOT NULL AND bool_or(early) OVER later AS affected,
          ordering_key IS NOT NULL AND bool_or(received AND discarded IS NOT TRUE) OVER later AS overtaken
   FROM event

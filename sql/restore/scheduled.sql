@@ -1,4 +1,4 @@
--- Counts each topic's scheduled events that are in doubt, and says until when the events that follow from them pass the doubt on.
+-- Counts each topic's scheduled events that are in doubt, and returns until when their follow-up events will be in doubt too.
 SELECT topic_name, count(*) AS events, to_char(max(due_at) AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS last_due_at,
        outbox_doubt(max(inbox_doubt_ends(inbox_time(CAST(doubt || attributes AS json), 'outbox_doubt'), CAST(attributes AS json)))) ->> 'outbox_doubt' AS doubt_ends
 FROM pubsub_outbox_scheduled, outbox_scheduled_doubt(scheduled_at, due_at)

@@ -1,4 +1,4 @@
--- Lists the consumers that have calls in doubt or, just after a restore, may get some, with the records that each needs.
+-- Lists the consumers that have calls in doubt, or may have soon after a restore, with advice on the export that each consumer needs.
 SELECT consumer, call_doubt_advice(consumer) AS advice
 FROM (SELECT consumer FROM transactional_inbox_consumer WHERE repeat_call IS NOT NULL AND :has_restored
       UNION

@@ -1,4 +1,4 @@
--- Lists the running processes that ignore the hold, or have not read it yet: all, or those of one consumer.
+-- Lists the running processes that ignore the hold or have not noticed it yet. If a consumer is given, lists only its processes.
 SELECT DISTINCT format('%s of %s (%s)', part, name, process)
 FROM twinbox_process, twinbox_hold
 WHERE seen_at > now() - interval '15 seconds'

@@ -1,7 +1,8 @@
--- Lists the topics whose query has not completed a run since the restore. Its lost rows would come after later ones.
+-- Lists the topics for which produce has not completed a run since the restore. Their lost events would be emitted after newer events.
 SELECT topic_name FROM produce_run WHERE backfill = '' AND started_at > CAST(:backup AS timestamptz) - interval '7 days'
 UNION
--- Somebody may have started a run between two ticks, and the next tick may come after the doubt about its rows has ended.
+-- Include every topic with a schedule. A manual run may have been lost in the restore, and the next scheduled run may come too late to mark
+-- the same rows as in doubt.
 SELECT topic_name FROM produce_schedule
 EXCEPT
 SELECT name FROM twinbox_pause WHERE part = 'produce'

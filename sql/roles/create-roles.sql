@@ -15,5 +15,5 @@ BEGIN
 END
 $$;
 
--- Before PostgreSQL 15 everybody may create tables and functions in the schema public.
+-- Before PostgreSQL 15, every user may create tables and functions in the schema public, so revoke that permission.
 REVOKE CREATE ON SCHEMA public FROM PUBLIC;

@@ -1,5 +1,5 @@
--- The statements that give each user the role of its process, for `twinbox grant`. The administrator may emit events and run repairs.
--- A role that a user has is not granted again, because since PostgreSQL 16 that takes its ADMIN OPTION.
+-- Returns the statements with which `twinbox grant` gives each user its process's role, and lets the administrator emit and repair. Skips
+-- roles that a user already has, because since PostgreSQL 16, granting a role requires the ADMIN OPTION on it.
 WITH wanted (member, process) AS (
   SELECT * FROM unnest(CAST(? AS text[]), CAST(? AS text[]))
   UNION ALL

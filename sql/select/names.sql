@@ -1,6 +1,6 @@
--- Lists the topics and consumers that have run in this database, with the settings that they have recorded, as far as those are certain.
+-- Lists the topics and consumers that have run in this database, with each setting for which exactly one value is recorded.
 WITH RECURSIVE emitted (topic) AS (
-  -- One look into the index for each topic
+  -- Find the distinct topics with one index lookup each, instead of scanning the outbox.
   SELECT min(topic_name) FROM pubsub_outbox
   UNION ALL
   SELECT (SELECT min(topic_name) FROM pubsub_outbox WHERE topic_name > topic) FROM emitted WHERE topic IS NOT NULL

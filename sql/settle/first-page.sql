@@ -1,10 +1,10 @@
--- Returns a warning if calls would be made because of an export that may lack its newest rows.
+-- Returns a warning if the export may lack its newest rows, and call-settle is about to make the calls that the export does not list.
 WITH after_hold AS (
   SELECT key
   FROM made
   WHERE kind = 'complete'
     AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) > inbox_doubt_until(:consumer)
-  -- A repaired message is applied after the hold, but its call may be older.
+  -- Leave out repaired messages: they were applied after the hold, but their calls may have been made before the hold.
   EXCEPT
   SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
 )

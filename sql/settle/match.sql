@@ -1,5 +1,5 @@
--- Finds the message of each row, and says what the row proves. The key that was sent is the message's key, then /2 or more if an
--- operator has repeated the call, and then the route's suffix.
+-- Matches each row of the export to a message, and decides whether the row proves a complete call. An idempotency key consists of the
+-- message key, then /2, /3 and so on if an operator has repeated the call, and then the route's suffix.
 CREATE TEMPORARY TABLE made ON COMMIT DROP AS
 WITH own AS (
   SELECT coalesce(nullif(key_suffix, ''), 'none') FROM transactional_inbox_consumer
@@ -17,19 +17,19 @@ split AS MATERIALIZED (
     ORDER BY n DESC
     LIMIT 1) AS message (key, rest) ON true
 ),
--- A file that is written by hand has keys without a suffix. This has a row if such keys may mean something else.
+-- A hand-written export has idempotency keys without a suffix. They prove a complete call, unless this CTE finds them to be ambiguous.
 ambiguous AS MATERIALIZED (
-  -- A message also has a row with a suffix, so the one without is a first request, or another consumer's.
+  -- If a message has rows with and without a suffix, the row without may be only a first request, or another consumer's call.
   (SELECT key FROM split WHERE suffix = 'none' INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign))
   UNION ALL
-  -- Another consumer of these events may send its keys without a suffix.
+  -- Idempotency keys without a suffix are ambiguous if another consumer of the same events may have sent them.
   SELECT consumer
   FROM transactional_inbox_consumer
   WHERE consumer <> :consumer AND repeat_call > '0' AND (key_suffix <> '' AND key_suffix_route = route_version) IS NOT TRUE
     AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (consumer, :consumer) GROUP BY value HAVING count(*) = 2)
          OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
   UNION ALL
-  -- This consumer sends a suffix, and the file lists older calls without one, as of a consumer in another database.
+  -- If this consumer sends a suffix but the export has older calls without one, they may belong to a consumer in another database.
   SELECT key
   FROM split, own
   WHERE suffix = 'none'

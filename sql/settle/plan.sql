@@ -1,4 +1,4 @@
--- Says for each of the consumer's calls in doubt which change the export justifies, or why it justifies none.
+-- Decides from the export how to settle each of the consumer's calls in doubt, or why the call has to stay in doubt.
 CREATE TEMPORARY TABLE plan ON COMMIT DROP AS
 WITH record AS (
   SELECT key, min(response) FILTER (WHERE kind = 'complete') AS response, count(DISTINCT (sent_key, response)) FILTER (WHERE kind = 'complete') AS complete
@@ -6,7 +6,7 @@ WITH record AS (
   WHERE kind <> 'foreign'
   GROUP BY key
 ),
--- A missing row proves something only in an export of this consumer's calls that begins before the first one in doubt.
+-- A missing row proves that a call was not made only if the export covers this consumer and starts before the first call in doubt.
 proof AS MATERIALIZED (
   SELECT
   FROM call_doubt_start(:consumer) AS start,
@@ -25,7 +25,7 @@ SELECT m.id, record.response,
          WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
          WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
          WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
-         -- An old call proves only that the file covers the old account.
+         -- If the call's settings have changed, the export may cover only the old account at the service, so require --complete-since.
          WHEN :others = 'make' AND CAST(:since AS timestamptz) IS NULL AND (SELECT call_settings_advice(:consumer)) IS NOT NULL THEN 'two accounts'
          WHEN c.waived THEN 'waive'
          ELSE :others
@@ -36,7 +36,7 @@ LEFT JOIN record USING (key)
 WHERE m.consumer = :consumer
   AND (is_in_doubt
        OR state = 'in flight' AND c.doubt <> 'settled'
-       -- An earlier file has given the call a response on which the handler fails.
+       -- Include calls whose response from an earlier export makes the handler fail, so that this export can replace it.
        OR c.doubt <> 'settled' AND complete = 1 AND c.answer <> record.response
           AND (SELECT NOT replay AND state IN ('dead', 'retrying') FROM inbox_message WHERE id = m.id))
   AND (CAST(:ids AS text) IS NULL OR m.id IN (SELECT id FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)))

@@ -1,4 +1,4 @@
--- Counts the rows of the export by what they prove, with the first ten suffixes or lines of each kind.
+-- Counts the export's rows by how match.sql has classified them, with up to ten key suffixes or line numbers as examples.
 SELECT count(*) AS count,
        format(CASE kind
                 WHEN 'complete' THEN 'show a complete call of this consumer. Suffixes: %1$s'

@@ -1,4 +1,4 @@
--- Carries out the plan in batches, and counts the calls by their outcome.
+-- Settles the calls in doubt as plan.sql has decided, in batches, and counts them by outcome.
 SELECT sum(calls) AS count, is_change, NOT is_change AND outcome <> 'keep' AS needs_more,
        CASE outcome
          WHEN 'answer' THEN 'were made, and take effect with their response'

@@ -1,4 +1,5 @@
--- Returns those of an export's keys whose event is scheduled or unpublished. The event must be in doubt, or its call would be made again.
+-- Returns the export's idempotency keys whose event is still scheduled or unpublished. Only events that are in doubt qualify, because the
+-- call of any other event would be made again.
 WITH event AS (
   SELECT id, topic_name, payload, doubt || attributes AS attributes
   FROM pubsub_outbox_scheduled, outbox_scheduled_doubt(scheduled_at, due_at)

@@ -1,13 +1,13 @@
--- Gives expected and stored values the same notation, so that they can be compared. Nothing is rounded or cut off on the way.
+-- Creates functions that normalise a test's expected values and the stored values for comparison, without rounding or truncating.
 
--- Whether a type holds all that a value says. Times without an offset count as UTC.
+-- Returns whether a value can be cast to a type without losing information. Times without an offset count as UTC.
 CREATE FUNCTION pg_temp.holds(type regtype, value text)
 RETURNS boolean
 LANGUAGE plpgsql
 SET TimeZone = 'UTC'
 AS $$
 BEGIN
-  -- PostgreSQL would guess which number is the month, or round to microseconds.
+  -- Reject dates in which PostgreSQL would have to guess the month, and times that it would round to microseconds.
   IF type = ANY (CAST('{date, time, timetz, timestamp, timestamptz, interval}' AS regtype[]))
      AND value ~ '^\d\d?[./-]\d\d?[./-]|\.\d{6}0*[1-9]' THEN
     RETURN false;
@@ -21,7 +21,7 @@ BEGIN
 END
 $$;
 
--- A single value in the notation of its type. One that the type cannot hold stays as written, and so equals nothing that is stored.
+-- Normalises a single value for its type. A value that does not fit the type is returned unchanged, so it matches no stored value.
 CREATE FUNCTION pg_temp.comparable_value(written json, type pg_type)
 RETURNS json
 LANGUAGE plpgsql
@@ -35,7 +35,7 @@ BEGIN
   ELSIF type.typcategory = 'N' THEN
     RETURN to_json(CAST(value AS numeric));
   ELSIF type.typcategory = 'S' THEN
-    -- A string that holds a JSON document is compared as one.
+    -- A string that contains a JSON document is compared as JSON.
     RETURN CASE WHEN value ~ '^[{[]' THEN CAST(value AS json) WHEN type.typname = 'bpchar' THEN to_json(rtrim(value)) ELSE to_json(value) END;
   ELSIF type.typname NOT IN ('json', 'jsonb') AND pg_temp.holds(type.oid, value) THEN
     EXECUTE format('SELECT to_json(CAST($1 AS %s))', format_type(type.oid, -1)) INTO result USING value;
@@ -47,7 +47,7 @@ EXCEPTION WHEN data_exception OR internal_error THEN
 END
 $$;
 
--- The same for a row, in which columns may be missing, and for the domains, arrays and composite types in it.
+-- Normalises a row for comparison, including its domains, arrays and composite types. The row may omit columns.
 CREATE FUNCTION pg_temp.comparable(written json, its_type regtype)
 RETURNS json
 LANGUAGE plpgsql
@@ -85,7 +85,7 @@ RETURNS json
 LANGUAGE sql
 AS $$
   SELECT pg_temp.comparable(
-           -- An expected delay, such as 1 month, lasts as long as it does today. Only stored rows have an xmin.
+           -- Convert an expected delay, such as 1 month, to its exact length from today. Expected rows are those without an xmin.
            CASE WHEN relname = 'scheduled_events' AND relnamespace = pg_my_temp_schema() AND content -> 'xmin' IS NULL AND content ->> 'delay' IS NOT NULL
                 THEN CAST(CAST(content AS jsonb) || jsonb_build_object('delay', now() + CAST(content ->> 'delay' AS interval) - now()) AS json)
                 ELSE content END,

@@ -1,4 +1,4 @@
--- Creates a schema for the tables of a test, before those that the database has.
+-- Creates a schema for the tables of a test, and puts the schema first on the search path.
 DO $$
 DECLARE
   name text := 'twinbox_test_' || pg_backend_pid();

@@ -1,10 +1,10 @@
--- Does for a message's savepoint what its commit would do: runs deferred triggers and constraints, and drops its temporary tables.
+-- Imitates a commit after a test message, which runs in a savepoint: fires deferred triggers and constraints, and drops temporary tables.
 DO $$
 DECLARE
   statement text;
 BEGIN
   SET CONSTRAINTS ALL IMMEDIATE;
-  -- No statement restores their initial modes.
+  -- PostgreSQL cannot reset constraints to their initial modes, so defer all, and then switch the initially immediate ones back.
   SET CONSTRAINTS ALL DEFERRED;
   FOR statement IN
     SELECT format('SET CONSTRAINTS %s.%I IMMEDIATE', CAST(connamespace AS regnamespace), conname)

@@ -1,9 +1,9 @@
--- Reads a message that could not be applied by its id or its key, or an event of the outbox. All but payload and reason is JSON.
+-- Reads a stored message or an outbox event by its id or key. The attributes, ordering key and message id are returned as JSON.
 WITH named AS (
   SELECT * FROM twinbox_resolve(:topic, :source, coalesce(:consumer, ''), :key_parts, ARRAY[CAST(:id AS text)])
 )
 (SELECT payload,
-        -- Without those that only Twinbox and Google may set. A key that an operator has assigned stands in for its attribute.
+        -- Leave out the attributes that only Twinbox and Google may set. If an operator assigned the message key, add it as an attribute.
         (SELECT CAST(jsonb_object_agg(key, value) AS text)
          FROM (SELECT * FROM json_each_text(attributes)
                UNION ALL
@@ -16,7 +16,7 @@ WITH named AS (
  FROM transactional_inbox_dead_letter
  LEFT JOIN transactional_inbox_call USING (consumer, idempotency_key)
  WHERE id IN (SELECT stored FROM named)
-    -- That of another consumer will do.
+    -- Fall back to another consumer's stored copy of the same event.
     OR idempotency_key IN (SELECT key FROM named WHERE NOT is_known OR key = CAST(event AS text))
  ORDER BY id NOT IN (SELECT stored FROM named WHERE stored IS NOT NULL), id)
 UNION ALL

@@ -1,6 +1,6 @@
--- What tests and rehearsals ask PostgreSQL. The functions vanish with the transaction that is rolled back.
+-- Creates the temporary functions and views with which handlers are tested. They disappear when the test's transaction is rolled back.
 
--- A payload as a string if it is UTF-8, and otherwise as PostgreSQL writes bytes.
+-- Returns a payload as text if it is valid UTF-8, and otherwise in PostgreSQL's hex format.
 CREATE FUNCTION pg_temp.readable_payload(payload bytea)
 RETURNS text
 LANGUAGE plpgsql
@@ -12,7 +12,7 @@ EXCEPTION WHEN character_not_in_repertoire THEN
 END
 $$;
 
--- The outbox, with payloads that a person can read.
+-- The view emitted_events shows the events in the outbox, with their payloads as text.
 CREATE TEMPORARY VIEW emitted_events AS
 SELECT topic_name, pg_temp.readable_payload(payload) AS payload, attributes, ordering_key, id, source, event_key, xmin
 FROM pubsub_outbox
@@ -27,7 +27,7 @@ CREATE TEMPORARY VIEW scheduled_events AS
 SELECT topic_name, event_key, pg_temp.readable_payload(payload) AS payload, due_at - scheduled_at AS delay, due_at, attributes, ordering_key, id, source, xmin
 FROM pubsub_outbox_scheduled;
 
--- Runs statements, but refuses to commit. In what pg_dump writes, it skips commands of psql and the empty search path.
+-- Runs an SQL script, which cannot commit. For pg_dump output, skips the psql commands and undoes the empty search path.
 CREATE FUNCTION pg_temp.run(statements text)
 RETURNS void
 LANGUAGE plpgsql
@@ -42,7 +42,7 @@ BEGIN
 END
 $$;
 
--- A table by its name, as SQL has it.
+-- Resolves a table name. For the outbox and the scheduled events, returns the view that shows their payloads as text.
 CREATE FUNCTION pg_temp.readable(name text)
 RETURNS regclass
 LANGUAGE sql
@@ -54,7 +54,7 @@ AS $$
          END
 $$;
 
--- Inserts a row, in which columns may be missing.
+-- Inserts a JSON object into a table as a row. Omitted columns get their defaults.
 CREATE FUNCTION pg_temp.insert_row(name text, content json)
 RETURNS void
 LANGUAGE plpgsql
@@ -62,7 +62,7 @@ AS $$
 DECLARE
   columns text := (SELECT string_agg(quote_ident(key), ', ') FROM json_object_keys(content) AS key);
 BEGIN
-  -- A test cannot know the id of a scheduled event.
+  -- A test cannot know the id of a scheduled event, so call outbox_schedule, which computes the id.
   IF name = 'pubsub_outbox_scheduled' AND content -> 'id' IS NULL THEN
     PERFORM pg_temp.comparable_row(name, content),
             outbox_schedule(topic_name, coalesce(payload, '{}'), attributes, ordering_key, event_key, coalesce(source, 'service'),
@@ -76,7 +76,7 @@ BEGIN
 END
 $$;
 
--- The rows that this transaction has written: theirs, or the savepoint's, is still in progress.
+-- Returns the rows of a table that this transaction or its savepoints have written, which are the rows whose xmin is still in progress.
 CREATE FUNCTION pg_temp.written_rows(name text)
 RETURNS SETOF json
 LANGUAGE plpgsql

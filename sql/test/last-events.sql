@@ -1,4 +1,4 @@
--- Reads the last events of a topic, and the last messages that its consumer could not apply, with the answers to their calls.
+-- Reads the newest events of a topic, and the newest stored messages of its consumer with the responses to their calls.
 (SELECT CAST(id AS text) AS id,
         NULL AS key,
         coalesce((SELECT message_id FROM pubsub_outbox_done AS done WHERE done.id = pubsub_outbox.id), CAST(seq AS text)) AS message_id,

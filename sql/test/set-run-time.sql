@@ -1,4 +1,4 @@
--- Moves a run of produce to the time that a test gives it.
+-- Sets the start time of a run of produce, and the watermark's update time, to the time that a test specifies.
 WITH watermark AS (
   UPDATE produce_watermark SET updated_at = CAST(:at AS timestamptz)
 )

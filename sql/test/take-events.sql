@@ -1,5 +1,5 @@
--- Takes the topic's events out of the outbox, as dispatch does. Those of other topics stay. In other_order the last comes first, except
--- for events with the same ordering key.
+-- Removes the topic's events from the outbox and returns them, imitating dispatch. Sorting by the column other_order reverses the events,
+-- but keeps the order within each ordering key.
 WITH queued AS (
   DELETE FROM pubsub_outbox_queue
   WHERE topic_name = :topic

@@ -1,4 +1,5 @@
--- Takes the lease of a job that is due. Runs cost money, so a tick has three attempts: at once, when the lease has expired, and an hour later.
+-- Takes the lease of a scheduled job that is due. BigQuery queries cost money, so each scheduled time gets only three attempts:
+-- immediately, when the first lease has expired, and an hour later.
 UPDATE twinbox_tick
 SET attempts = CASE WHEN next_tick <= now() THEN 1 ELSE attempts + 1 END,
     next_tick = CAST(:next AS timestamptz),

@@ -1,4 +1,4 @@
--- Ends the lease of a job that is done, or that was paused and so stays due.
+-- Releases the lease of a scheduled job. A finished job gets its next due time, and a paused job stays due.
 UPDATE twinbox_tick
 SET due_at = CASE WHEN :done THEN greatest(due_at, CAST(:next AS timestamptz)) ELSE due_at END,
     attempts = 0,

@@ -1,4 +1,4 @@
--- Records that a process has this schedule. Returns when the job is due, and the start of any successful run of produce since then.
+-- Records that a job's schedule is in use. Returns the job's due time, and the start of the last successful produce run since that time.
 WITH replaced AS (
   DELETE FROM twinbox_tick
   WHERE (job, name, source) = (:job, :name, :source) AND schedule <> :schedule AND seen_at < now() - interval '10 minutes'

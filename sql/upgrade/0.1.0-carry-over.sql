@@ -1,8 +1,6 @@
--- Carries the rows of 0.1.0 over into the tables of V1 to V4.
+-- Copies the rows of Twinbox 0.1.0 into the tables that the migrations V1 to V4 create.
 
 SET LOCAL timezone = 'UTC';
-
--- Outbox --------------------------------------------------------------------------------------------------------------------
 
 INSERT INTO pubsub_outbox_queue (seq, topic_name, ordering_key, due_at, attempts, last_error)
 SELECT seq, topic_name, ordering_key, CASE WHEN dead_at IS NULL THEN next_retry_at ELSE 'infinity' END, attempts, last_error
@@ -12,16 +10,14 @@ INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, done_at, d
 SELECT old.id, old.topic_name, coalesce(event.source, 'unknown'), old.payload_hash, old.discarded_at, old.reason
 FROM old_pubsub_outbox_discarded AS old
 LEFT JOIN pubsub_outbox AS event USING (id)
--- A published event that was discarded later stays published.
+-- If an event was published and later discarded, keep its record as published.
 ON CONFLICT DO NOTHING;
-
--- Inbox ---------------------------------------------------------------------------------------------------------------------
 
 INSERT INTO transactional_inbox_failure (consumer, idempotency_key, attempts, last_error, last_failed_at)
 SELECT consumer, idempotency_key, attempts, last_error, last_failed_at
 FROM old_transactional_inbox_failure;
 
--- Those that took effect after all are no dead letters any more.
+-- Copy the open and the discarded dead letters, but not the dead letters that have since been applied.
 INSERT INTO transactional_inbox_dead_letter
   (id, consumer, idempotency_key, message_id, payload, attributes, reason, attempts, published_at, last_dead_at, replay, discarded_at)
 OVERRIDING SYSTEM VALUE
@@ -32,9 +28,7 @@ WHERE closed_as IS NULL OR closed_as = 'discarded';
 
 SELECT setval(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id'), max(id)) FROM old_transactional_inbox_dead_letter;
 
--- Produce -------------------------------------------------------------------------------------------------------------------
-
--- docs/query.md shows how a query counts by an INT64. A watermark of the type STRING has no successor.
+-- Convert INT64 watermarks to timestamps, as docs/query.md describes. STRING watermarks are no longer supported, and are not copied.
 INSERT INTO produce_watermark (topic_name, source, watermark, updated_at)
 SELECT topic_name, source,
        CASE type WHEN 'INT64' THEN to_timestamp(0) + CAST(value || ' microseconds' AS interval) ELSE CAST(value AS timestamptz) END,
@@ -50,20 +44,18 @@ SELECT CAST(run_id AS uuid), topic_name, source, coalesce(backfill, ''), started
        coalesce(rows_changed, 0), error
 FROM old_produce_run;
 
--- The id is the one that queue-events.sql computes, so that a row that is read again is the same reject.
+-- Compute the id of a rejected row as queue-events.sql does, so that reading the row again does not record it twice.
 INSERT INTO produce_reject (id, topic_name, source, event_key, reason, payload, attributes, ordering_key, last_seen_at)
 SELECT CAST(md5(concat_ws(chr(31), topic_name, source, event_key, substr(sha256(payload), 1, 16), text.attributes)) AS uuid),
        topic_name, source, event_key, reason, payload, text.attributes, text.ordering_key, last_seen_at
 FROM old_produce_reject AS old
 CROSS JOIN LATERAL (
-  -- PostgreSQL has no NUL in texts.
+  -- PostgreSQL's type text cannot contain NUL bytes, so a value with a NUL byte becomes NULL.
   SELECT CASE WHEN position('\x00' IN old.attributes) = 0 THEN convert_from(old.attributes, 'UTF8') END AS attributes,
          CASE WHEN position('\x00' IN old.ordering_key) = 0 THEN convert_from(old.ordering_key, 'UTF8') END AS ordering_key) AS text
 ON CONFLICT DO NOTHING;
 
--- Audit ---------------------------------------------------------------------------------------------------------------------
-
--- What has no column of its own any more is the last of the ids.
+-- Audit fields that no longer have their own column are appended to the array ids, as one JSON object.
 INSERT INTO twinbox_audit (id, at, who, action, reason, ids) OVERRIDING SYSTEM VALUE
 SELECT id, at, CASE WHEN starts_with(who, db_user) THEN who ELSE db_user || '/' || who END, action, reason,
        ARRAY(SELECT jsonb_array_elements_text(detail -> 'ids'))
@@ -72,9 +64,7 @@ FROM old_twinbox_audit;
 
 SELECT setval(pg_get_serial_sequence('twinbox_audit', 'id'), max(id)) FROM old_twinbox_audit;
 
--- Tables that are gone ----------------------------------------------------------------------------------------------------------
-
--- Calls of the old outbox_put that were waiting read these two.
+-- Replace two old tables with views, because calls of the old outbox_put that are waiting for the upgrade's locks still read them.
 CREATE VIEW pubsub_outbox_published AS
 SELECT id, topic_name, done_at AS completed_at, message_id, payload_hash, source
 FROM pubsub_outbox_done
@@ -85,13 +75,11 @@ SELECT id, topic_name, done_at AS discarded_at, discard_reason AS reason, payloa
 FROM pubsub_outbox_done
 WHERE discard_reason IS NOT NULL;
 
--- Rights ----------------------------------------------------------------------------------------------------------------------
-
 DO $$
 DECLARE
   change text;
 BEGIN
-  -- R__roles.sql does the same a moment later. Services need it now.
+  -- Make the functions SECURITY DEFINER now, because services call them before R__roles.sql has done so.
   FOR change IN
     SELECT format('ALTER FUNCTION %s SECURITY DEFINER SET search_path = pg_catalog, %I, pg_temp', CAST(oid AS regprocedure), current_schema())
     FROM pg_proc
@@ -101,7 +89,7 @@ BEGIN
     EXECUTE change;
   END LOOP;
 
-  -- Dashboards and people who were given rights on a table by name keep them on its successor.
+  -- Copy the permissions that users and dashboards were granted directly on an old table to the table that replaces it.
   FOR change IN
     SELECT format('GRANT %s ON %I TO %s', acl.privilege_type, new.relname,
                   CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE CAST(CAST(acl.grantee AS regrole) AS text) END)
@@ -121,7 +109,7 @@ $$;
 
 DROP VIEW old_pubsub_outbox_status;
 
--- Flyway goes on with V5.
+-- Set Flyway's baseline to version 4, so that it continues with the migration V5.
 DELETE FROM twinbox_schema_history;
 INSERT INTO twinbox_schema_history (installed_rank, version, description, type, script, installed_by, execution_time, success)
 VALUES (1, '4', 'from 0.1.0', 'BASELINE', 'from 0.1.0', current_user, 0, true);

@@ -1,10 +1,8 @@
--- Makes room for V1 to V4 in a database of 0.1.0.
---
--- Tables that may be large are changed in place, which takes no longer for more rows and keeps the rights of services. The others
--- keep their rows under a name that begins with old_.
+-- Prepares a database of Twinbox 0.1.0 for the migrations V1 to V4. Tables that may be large are altered in place, which takes constant
+-- time and keeps the services' permissions. The other tables are renamed with the prefix old_.
 
--- Services and handlers, which lock these two tables first, wait for the end of the upgrade. Old pods may hold one of the others while
--- they wait for these. Then both are released for a moment, because PostgreSQL would end one of the transactions.
+-- Lock the inbox and the outbox first, so that services and handlers wait for the upgrade. An old pod may have locked another table while
+-- it waits for these two, so release the locks and retry after a short timeout, before PostgreSQL aborts a transaction as deadlocked.
 DO $$
 DECLARE
   started CONSTANT timestamptz := clock_timestamp();
@@ -54,7 +52,7 @@ DO $$
 DECLARE
   thing text;
 BEGIN
-  -- Functions of the same name and parameters are replaced, so that calls in progress do not fail.
+  -- Drop the old functions, except those that keep their signature. These are replaced in place, so that running calls do not fail.
   FOR thing IN
     SELECT CAST(oid AS regprocedure)
     FROM pg_proc
@@ -82,7 +80,7 @@ BEGIN
     EXECUTE format('ALTER TABLE %I RENAME TO %I', thing, 'old_' || thing);
   END LOOP;
 
-  -- R__roles.sql grants what the new version needs.
+  -- Revoke the roles' old permissions. R__roles.sql grants the permissions that the new version needs.
   IF to_regrole('twinbox_dispatch') IS NOT NULL THEN
     REVOKE ALL ON pubsub_outbox, pubsub_outbox_done, transactional_inbox, produce_changed
       FROM twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;

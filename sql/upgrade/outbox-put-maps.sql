@@ -12,7 +12,7 @@ BEGIN
       EXECUTE format('CREATE CAST (%s AS refcursor) WITH INOUT AS IMPLICIT', string);
     END IF;
   END LOOP;
-  -- If the tables are not upgraded yet, the Job migrate calls the function.
+  -- outbox_put_accept_maps does not exist before the schema is upgraded. In that case, the Job migrate calls it later.
   accept := to_regproc('outbox_put_accept_maps');
   IF accept IS NULL THEN
     RAISE NOTICE 'The casts are created. outbox_put takes maps after the next run of the Job migrate.';

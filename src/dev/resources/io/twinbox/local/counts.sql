@@ -1,4 +1,4 @@
--- Counts the events of the local run. The last column is what Twinbox is still working on.
+-- Counts the local run's emitted, published and applied events, and the work that is still unfinished.
 SELECT (SELECT count(*) FROM pubsub_outbox WHERE NOT is_cancelled) AS emitted,
        (SELECT count(*) FROM pubsub_outbox_done WHERE was_scheduled IS NULL) AS published,
        ARRAY(SELECT (SELECT count(*) FROM transactional_inbox WHERE consumer = name)

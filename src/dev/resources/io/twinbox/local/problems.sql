@@ -1,4 +1,4 @@
--- Says what will not take effect unless somebody does something.
+-- Describes the problems of the local run that the user has to fix, such as dead letters, rejected rows and failing queries.
 SELECT format('Events for the topic %L, which no folder of this run has: %s', topic_name, count(*))
 FROM pubsub_outbox_queue
 WHERE topic_name <> ALL (:topics)

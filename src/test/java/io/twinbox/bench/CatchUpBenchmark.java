@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
-/** Measures consume with stored messages, with the default settings and the sample's handler. */
+/** Measures how fast the sample's consumer catches up on stored messages, with default settings. */
 public final class CatchUpBenchmark extends TwinboxTest {
 
   private static final int MESSAGES = 3_000;
@@ -66,7 +66,7 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(messages);
   }
 
-  /** The messages wait behind dead letters, which are then discarded. */
+  /** Holds messages back behind dead letters, discards those, and returns messages per second. */
   private double stored(int keys) {
     jdbc.execute("TRUNCATE ledger_entry, customer_balance");
     deadLetters(keys);
@@ -77,7 +77,7 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(MESSAGES);
   }
 
-  /** The sessions then plan their statements for an empty table. */
+  /** Measures throughput without stored messages, so queries are planned for an empty table. */
   private double besideNone() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
     jdbc.execute("VACUUM (FULL, ANALYZE) transactional_inbox_dead_letter");
@@ -94,7 +94,7 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(MESSAGES);
   }
 
-  /** One key's events keep coming, while the first is dead for five seconds. */
+  /** Measures how fast an ordering key under load catches up after being blocked for 5 seconds. */
   private void atHalfItsCapacity() {
     double perSecond = fresh(1, MESSAGES) / 2;
     jdbc.execute("TRUNCATE ledger_entry, customer_balance");
@@ -116,7 +116,7 @@ public final class CatchUpBenchmark extends TwinboxTest {
                 jdbc.execute(
                     "SELECT inbox_discard(array_agg(id), 'benchmark') FROM inbox_message WHERE state = 'dead'");
               }
-              // Counting more often would slow it down.
+              // Count only on every tenth poll, because counting slows the consumer down.
               return ++polls[0] % 10 == 0
                   && count("transactional_inbox_dead_letter WHERE discarded_at IS NULL") == 0;
             });

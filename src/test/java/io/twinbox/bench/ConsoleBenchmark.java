@@ -14,7 +14,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
  */
 public final class ConsoleBenchmark extends TwinboxTest {
 
-  /** Follows a link of the page, and returns the milliseconds until it shows the text. */
+  /** A script that opens a console view, and returns the milliseconds until a text appears. */
   private static final String SHOW =
       """
       const [path, text, done] = arguments, start = performance.now();
@@ -40,7 +40,7 @@ public final class ConsoleBenchmark extends TwinboxTest {
     System.exit(0);
   }
 
-  /** Four of five are dead, and hold back the rest. All were published a minute ago. */
+  /** Stores messages, of which 80 % are dead letters that hold back the other 20 %. */
   private void store(int messages) {
     jdbc.execute(
         """
@@ -98,7 +98,7 @@ public final class ConsoleBenchmark extends TwinboxTest {
     browser.findElement(By.xpath("//button[. = 'Cancel']")).click();
     for (String[] view : List.of(views[0], views[2])) {
       browser.executeAsyncScript(SHOW, (Object[]) view);
-      // Until after its second reading, which comes early.
+      // Wait until the page has loaded its data twice, because the first refresh comes early.
       Thread.sleep(12_000);
       double before = activeSeconds();
       Thread.sleep(seconds * 1_000L);

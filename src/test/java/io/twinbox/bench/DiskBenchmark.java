@@ -5,8 +5,8 @@ import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 
 /**
- * Measures how much disk events take, with their indexes. It writes the rows as dispatch and
- * consume do, but with one statement for all. Argument: events.
+ * Measures the disk space of events, including indexes. It bulk-inserts the rows that dispatch and
+ * consume would write. The argument is the number of events.
  */
 public final class DiskBenchmark extends TwinboxTest {
 
@@ -23,7 +23,7 @@ public final class DiskBenchmark extends TwinboxTest {
   }
 
   private void run(int events) {
-    // Random ids, like those from BigQuery, leave more free space in an index than others.
+    // Use random ids, like those of events from BigQuery, because they make an index larger.
     jdbc.update(
         """
         INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, message_id)
@@ -34,7 +34,7 @@ public final class DiskBenchmark extends TwinboxTest {
     jdbc.execute(
         "INSERT INTO transactional_inbox (consumer, idempotency_key) SELECT 'ledger', id FROM pubsub_outbox_done");
     String payload = InvoicesSample.rows(1).get(0);
-    // A tenth is enough: nearly all of this table is rows, which have the same size.
+    // A tenth of the events is enough for the outbox, whose size is mostly equal-sized rows.
     jdbc.update(
         """
         INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes)

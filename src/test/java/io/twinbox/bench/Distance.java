@@ -64,7 +64,7 @@ final class Distance implements AutoCloseable {
     }
   }
 
-  /** A task fails when its socket closes, which nobody needs to know. */
+  /** Runs a task and ignores its failure, which is expected when its socket closes. */
   private static void run(ExecutorService executor, Callable<Void> task) {
     var unused = executor.submit(task);
   }

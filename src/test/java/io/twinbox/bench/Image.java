@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiFunction;
 
-/** The files of the image: the extracted {@code target/twinbox.jar} and its class archive. */
+/** The container image's files: the extracted {@code target/twinbox.jar} and its class archive. */
 final class Image {
 
   static final String JAR = "target/twinbox.jar";
@@ -21,7 +21,7 @@ final class Image {
 
   private Image() {}
 
-  /** As the Dockerfile does, and so without a database. */
+  /** Extracts the jar and writes the class archive without a database, as the Dockerfile does. */
   static void build(BiFunction<Launch, String, Launch> configure) {
     System.out.println("Writing the class archive");
     try (TwinboxProcess extract =

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Measures consume, with the sample's handler, once its inbox has outgrown a {@link MemoryLimit}.
- * Keys are random, like the ids of events from BigQuery, so that each needs another page of the
- * index. The argument is the cgroup's folder.
+ * Measures the sample's consumer when its inbox index is larger than a {@link MemoryLimit}. Message
+ * keys are random, like the ids of events from BigQuery, so each insert touches a different index
+ * page. The argument is the cgroup's folder.
  */
 public final class InboxBenchmark extends TwinboxTest {
 
@@ -52,7 +52,7 @@ public final class InboxBenchmark extends TwinboxTest {
     limit.compare(MESSAGES, () -> rate(payloads));
   }
 
-  /** Messages per second by the database's clock. */
+  /** Publishes the payloads, and returns the messages applied per second of database time. */
   private double rate(List<String> payloads) {
     jdbc.execute("TRUNCATE ledger_entry, customer_balance");
     for (List<String> part : Lists.partition(payloads, 500)) {

@@ -21,9 +21,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Measures the time from a service's commit of an event to the commit of its effect, at 100 events
- * per second. The first round warms the processes up. Arguments: events per round, rounds, and the
- * twinbox.jar of another version, which is then measured, too.
+ * Measures the time from the commit that emits an event to the commit that applies it, at 100
+ * events per second. The first round is a warm-up. The arguments are the events per round, the
+ * number of rounds, and optionally the twinbox.jar of another version to compare with.
  */
 public final class LatencyBenchmark extends TwinboxTest {
 
@@ -33,7 +33,7 @@ public final class LatencyBenchmark extends TwinboxTest {
     freshServices();
     createTopicAndSubscription(true);
     jdbc.execute(Files.readString(Path.of("topics/invoices/business-tables.sql")));
-    // PostgreSQL delivers a notification when its transaction has committed.
+    // Detect each handler's commit with NOTIFY, which PostgreSQL delivers only after the commit.
     jdbc.execute(
         """
         CREATE FUNCTION announce() RETURNS trigger LANGUAGE plpgsql
@@ -75,7 +75,7 @@ public final class LatencyBenchmark extends TwinboxTest {
     }
   }
 
-  /** Sessions report their statistics with a delay, so the count is taken over some time. */
+  /** Measures idle transactions over 15 seconds, because sessions report their statistics late. */
   private static double idleTransactionsPerSecond(Connection connection) {
     JdbcTemplate sql = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     String count = "SELECT xact_commit FROM pg_stat_database WHERE datname = current_database()";
@@ -91,7 +91,7 @@ public final class LatencyBenchmark extends TwinboxTest {
         .start();
   }
 
-  /** Every second event has an ordering key. Returns when each was committed. */
+  /** Emits events, half of them with an ordering key, and returns the commit time of each. */
   private static long[] emit(Connection connection, int events) {
     JdbcTemplate service = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     List<String> rows = InvoicesSample.rows(events);
@@ -123,7 +123,7 @@ public final class LatencyBenchmark extends TwinboxTest {
     return applied;
   }
 
-  /** Of every second event. */
+  /** Formats the median and 99th percentile of every second latency, starting at {@code first}. */
   private static String percentiles(long[] nanos, int first) {
     long[] millis =
         IntStream.iterate(first, i -> i < nanos.length, i -> i + 2)

@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /**
- * A BigQuery whose query returns any number of invoice events, and takes little of the processor.
- * The local BigQuery computes one row of the result. This repeats it with other invoice numbers.
+ * A BigQuery stand-in that returns any number of invoice rows with little CPU. It gets one row from
+ * the local BigQuery, and repeats the row with different invoice numbers.
  */
 final class ManyInvoices implements AutoCloseable {
 
-  /** BigQuery ends a page here. */
+  /** The size at which BigQuery ends a page of results. */
   private static final int PAGE_BYTES = 10_000_000;
 
   private final LocalBigQuery bigQuery = LocalBigQuery.start("promises");
@@ -45,9 +45,7 @@ final class ManyInvoices implements AutoCloseable {
   private volatile List<byte[]> large;
   private volatile Instant firstRequest;
 
-  /**
-   * @param smallRows how many of the rows have about 400 bytes. Those after them have 1 MB
-   */
+  /** Starts the server. The first {@code smallRows} rows have about 400 bytes, the rest 1 MB. */
   ManyInvoices(int rows, int smallRows, Duration perPage) throws IOException {
     this.rows = rows;
     this.smallRows = smallRows;
@@ -62,7 +60,7 @@ final class ManyInvoices implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** When the first page was asked for. */
+  /** Returns when the first page of results was requested. */
   Instant firstRequest() {
     return firstRequest;
   }
@@ -110,12 +108,12 @@ final class ManyInvoices implements AutoCloseable {
     return page.toByteArray();
   }
 
-  /** What stands around the invoice numbers of a row. */
+  /** Splits a row's JSON at the places where an invoice number is inserted. */
   private static List<byte[]> parts(String row) {
     return Stream.of(row.split("INV-")).map(part -> part.getBytes(UTF_8)).toList();
   }
 
-  /** Letters that do not compress. */
+  /** Returns random letters, so that the payload cannot be compressed. */
   private static String letters(int length) {
     return new Random(1)
         .ints(length, 'a', 'z' + 1)

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Compares a rate while an index fits into memory, and while it is four times as large as what
- * PostgreSQL and its page cache may use. Needs Linux, and an empty cgroup that limits memory.
+ * Compares throughput when an index fits into memory with throughput when it is four times the
+ * memory of PostgreSQL and its page cache. Needs Linux, and an empty cgroup that limits memory.
  */
 final class MemoryLimit {
 
-  /** Selects a number of UUIDs in order, which are spread as evenly as random ones. */
+  /** A query for a given number of sorted UUIDs, spread evenly over the whole UUID range. */
   static final String EVEN_KEYS =
       """
       SELECT lpad(to_hex(i * 4294967295 / n), 8, '0') || '-0000-8000-8000-000000000000' AS key
@@ -25,7 +25,7 @@ final class MemoryLimit {
   private final JdbcTemplate jdbc;
   private final String index;
 
-  /** Moves PostgreSQL into the cgroup. The index is to be filled afterwards. */
+  /** Moves PostgreSQL into the cgroup. The caller must fill the index afterwards. */
   MemoryLimit(Path cgroup, JdbcTemplate jdbc, String index) throws IOException {
     Path version2 = cgroup.resolve("memory.max");
     this.limit = Files.exists(version2) ? version2 : cgroup.resolve("memory.limit_in_bytes");
@@ -38,15 +38,12 @@ final class MemoryLimit {
     for (ProcessHandle process : Stream.concat(Stream.of(server), server.children()).toList()) {
       Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(process.pid()));
     }
-    // The number of pages matters, and nearly empty ones are quicker to write.
+    // Only the number of index pages matters, so use a low fill factor to create pages quickly.
     jdbc.execute("ALTER INDEX " + index + " SET (fillfactor = 10)");
     jdbc.execute("CREATE EXTENSION pg_prewarm");
   }
 
-  /**
-   * @param events how many the run handles
-   * @param run returns its rate
-   */
+  /** Prints the rate that {@code run} returns, with the index in memory and mostly on disk. */
   void compare(int events, Callable<Double> run) throws Exception {
     jdbc.execute("VACUUM ANALYZE");
     long size = jdbc.queryForObject("SELECT pg_relation_size(?)", Long.class, index);
@@ -74,12 +71,12 @@ final class MemoryLimit {
   }
 
   private void limitTo(long bytes) throws IOException {
-    // The kernel can only drop pages that are written.
+    // Run a checkpoint first, because the kernel cannot evict dirty pages from its cache.
     jdbc.execute("CHECKPOINT");
     Files.writeString(limit, Long.toString(bytes));
   }
 
-  /** Adds up a column of the machine's disks: 0 counts reads, and 3 their milliseconds. */
+  /** Sums a statistic over all disks: column 0 is the number of reads, and 3 their milliseconds. */
   private static long diskStatistic(int column) throws IOException {
     long sum = 0;
     try (Stream<Path> disks = Files.list(Path.of("/sys/block"))) {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Dispatchers as teams write them, on one table with an index of the events that are not published.
- * None keeps the order of events, or knows what to do with one that Pub/Sub rejects.
+ * Typical hand-written outbox dispatchers, as a baseline. They use one table with an index of
+ * unpublished events, and neither keep events in order nor handle events that Pub/Sub rejects.
  */
 final class PlainJdbc {
 
@@ -31,7 +31,7 @@ final class PlainJdbc {
      * statement. A lease sets the time from which another process may claim the event.
      */
     LEASES,
-    /** The same, but in one transaction whose row locks are the leases, as in Twinbox. */
+    /** Claims, publishes and records a batch in one transaction with row locks, as Twinbox does. */
     LOCKS
   }
 

@@ -22,7 +22,7 @@ final class Pod {
     return java(routes, "target/classes", TwinboxApplication.class);
   }
 
-  /** Starts as fast as a pod does, once the {@link Image} is built. */
+  /** Prepares a process that starts from the built {@link Image}, and so as fast as a real pod. */
   static TwinboxProcess.Launch ofImage(String routes) {
     List<String> command = jvmOptions(routes);
     command.addAll(List.of(Image.WITH_ARCHIVE, "-jar", Image.EXTRACTED));
@@ -43,7 +43,7 @@ final class Pod {
     } else if (!name.equals("consume")) {
       command.add("-XX:TieredStopAtLevel=1");
     }
-    // For example -XX:StartFlightRecording=filename=pod.jfr
+    // POD_OPTION adds a JVM option, for example -XX:StartFlightRecording=filename=pod.jfr
     Optional.ofNullable(System.getenv("POD_OPTION")).ifPresent(command::add);
     return command;
   }
@@ -68,7 +68,7 @@ final class Pod {
         / 1e3;
   }
 
-  /** In MiB, or 0 after its exit and on systems other than Linux. */
+  /** Returns a process's peak memory in MiB, or 0 if it has exited or the system is not Linux. */
   static long peakMemory(long pid) {
     try {
       return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()

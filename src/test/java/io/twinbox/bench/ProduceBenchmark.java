@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares produce, with the sample's query, with the limit: one INSERT … SELECT of the same events
- * into the same tables. With the argument {@code memory}, it reads large results. With {@code
- * preview}, it compares that command with the run. With {@code cgroup FOLDER}, the index of
- * published ids outgrows a {@link MemoryLimit}.
+ * Compares the throughput of produce with its upper bound: one INSERT … SELECT of the same events.
+ * The argument {@code memory} measures memory use for large results instead. {@code preview}
+ * compares the command preview with produce. {@code cgroup FOLDER} measures produce when the index
+ * of published ids is larger than a {@link MemoryLimit}.
  */
 public final class ProduceBenchmark extends TwinboxTest {
 
@@ -25,7 +25,7 @@ public final class ProduceBenchmark extends TwinboxTest {
   private static final Duration FAR = Duration.ofMillis(400);
   private static final int ROWS = 200_000;
 
-  /** Rows per second, and MiB. */
+  /** A run's throughput in rows per second, and its peak memory in MiB. */
   private record Result(double rate, long memory) {}
 
   private ProduceBenchmark() throws IOException {
@@ -111,7 +111,7 @@ public final class ProduceBenchmark extends TwinboxTest {
     limit.compare(ROWS / 2, () -> produce(ROWS / 2, ROWS, FAR).rate());
   }
 
-  /** Runs the job once. The time counts from the request for the first page. */
+  /** Runs produce once, and measures it from its request for the first page of results. */
   private Result produce(int rows, int smallRows, Duration perPage) throws IOException {
     emptyTables();
     AtomicLong memory = new AtomicLong();
@@ -137,7 +137,7 @@ public final class ProduceBenchmark extends TwinboxTest {
     }
   }
 
-  /** Inserts the events of the last run again, with one statement. */
+  /** Returns the rows per second of a single INSERT of the last run's events, as an upper bound. */
   private double limit() {
     String columns = "id, topic_name, source, event_key, payload, attributes, ordering_key";
     jdbc.execute("DROP TABLE IF EXISTS same");

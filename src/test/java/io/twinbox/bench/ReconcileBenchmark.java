@@ -73,7 +73,10 @@ public final class ReconcileBenchmark extends TwinboxTest {
     System.exit(0);
   }
 
-  /** The local BigQuery cannot group this many rows, so its table has one for each group. */
+  /**
+   * Times the comparison of totals. Rows are pre-grouped, as the local BigQuery cannot group so
+   * many.
+   */
   private void compareTotals(int groups) throws IOException {
     bigQuery.createTable(
         "billing",
@@ -107,7 +110,7 @@ public final class ReconcileBenchmark extends TwinboxTest {
     }
   }
 
-  /** The events are from the last 60 days, and their payloads have been deleted. */
+  /** Times reconcile on 60 days of applied events whose payloads have been deleted. */
   private void followEvents(int events) throws IOException {
     bigQuery.createTable("billing", "usage", "[{\"name\": \"id\", \"type\": \"INT64\"}]");
     append("usage", events, n -> "{\"id\": " + n + "}");
@@ -181,10 +184,7 @@ public final class ReconcileBenchmark extends TwinboxTest {
     }
   }
 
-  /**
-   * Reads BigQuery's rows and those of a statement as fast as Twinbox can, and does nothing with
-   * them.
-   */
+  /** A baseline that reads the rows from BigQuery and PostgreSQL without comparing them. */
   static final class JustRead {
 
     private JustRead() {}

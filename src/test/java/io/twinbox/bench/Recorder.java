@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A Pub/Sub that takes as little of the processor as possible: it only counts events. */
+/** A Pub/Sub stand-in that only counts events, so that it uses as little CPU as possible. */
 final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoCloseable {
 
   private final Set<String> events = ConcurrentHashMap.newKeySet();
@@ -31,7 +31,7 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
     this(Duration.ZERO);
   }
 
-  /** Takes this long to respond. */
+  /** Starts a server that responds to each publish request after the given delay. */
   Recorder(Duration delay) throws IOException {
     responses =
         delay.isZero()
@@ -50,12 +50,11 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
     return "127.0.0.1:" + server.getPort();
   }
 
-  /** How many messages have arrived. */
   long messages() {
     return messages.get();
   }
 
-  /** How many events have arrived, however often. */
+  /** Returns the number of distinct events that have been published. */
   long events() {
     return events.size();
   }
@@ -70,7 +69,7 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
     PublishResponse.Builder response = PublishResponse.newBuilder();
     for (PubsubMessage message : request.getMessagesList()) {
       events.add(message.getAttributesOrThrow("outbox_id"));
-      // As long as the ids of Pub/Sub.
+      // Generate message ids with as many digits as real Pub/Sub ids.
       response.addMessageIds(Long.toString(10_000_000_000_000_000L + messages.incrementAndGet()));
     }
     responses.execute(

@@ -35,7 +35,7 @@ public final class RestoreBenchmark extends TwinboxTest {
     System.exit(0);
   }
 
-  /** A service has emitted these events again, with 500 bytes and one of 5,000 ordering keys. */
+  /** Simulates a restored database whose outbox has events of 500 bytes that the inbox lacks. */
   private void lose(int events, String repeatCall) {
     jdbc.execute(
         """

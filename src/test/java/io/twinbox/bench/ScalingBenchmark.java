@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Measures how fast 1, 2 and 4 processes drain a backlog, and how soon a new one gets its share.
- * The database and Pub/Sub are so far away that two processors are not the limit. The argument is
- * {@code consume}, which needs {@code target/twinbox.jar}, or {@code dispatch}.
+ * Measures how fast 1, 2 and 4 processes drain a backlog, and how soon a new process gets its
+ * share. Added network latency keeps a machine with two cores from being the bottleneck. The
+ * argument is {@code consume}, which needs {@code target/twinbox.jar}, or {@code dispatch}.
  */
 public abstract class ScalingBenchmark extends TwinboxTest {
 
@@ -35,18 +35,17 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     database.roundTrip(roundTrip);
   }
 
-  /** Numbers of ordering keys: none, many and few. */
+  /** Returns the numbers of ordering keys to measure with: none, many and few. */
   abstract List<Integer> keys();
 
   abstract TwinboxProcess.Launch newPod() throws IOException;
 
-  /** Adds about as many events as the running pods handle in this time, and returns how many. */
+  /** Adds enough events to keep the pods busy for the given seconds, and returns their number. */
   abstract int addBacklog(int keys, int seconds);
 
-  /** How many events a pod has handled so far. */
   abstract long handledBy(int pod);
 
-  /** Ends a backlog that is no longer measured. */
+  /** Clears the remaining backlog after a measurement. */
   abstract void dropBacklog();
 
   public static void main(String[] arguments) throws Exception {
@@ -78,7 +77,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     pods.add(
         newPod()
             .with("SPRING_DATASOURCE_URL", url + "?ApplicationName=pod" + pods.size())
-            // As in k8s/, where a job migrates.
+            // The pods do not migrate the schema, because in Kubernetes a Job does.
             .with("TWINBOX_MIGRATIONS", "wait")
             .start());
   }
@@ -99,7 +98,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     return sum;
   }
 
-  /** New processes keep the processors busy with compiling. */
+  /** Waits until the pods are idle, because JIT compilation keeps new processes busy. */
   private void awaitCalm() {
     double[] seconds = {0};
     eventually()
@@ -126,10 +125,10 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     dropBacklog();
   }
 
-  /** A pod has its share when it handles 80 % of an equal part for two seconds. */
+  /** Adds a pod, and measures how soon it handles 80 % of its fair share for two seconds. */
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
-    // The new pod has to start, and the running consume pods hold half a minute's work each.
+    // The backlog must outlast the new pod's start and the 30 seconds of work that pods prefetch.
     addBacklog(keys, PATIENCE_SECONDS + 70);
     int pod = pods.size();
     start();
@@ -150,10 +149,9 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     dropBacklog();
   }
 
-  /** With the sample's handler. */
   private static final class Consume extends ScalingBenchmark {
 
-    /** With half of this, four processes come close to using two processors. */
+    /** The added network latency. With half as much, four pods would nearly saturate two cores. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);
 
     private static final int PER_SECOND = 60;
@@ -182,7 +180,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     @Override
     TwinboxProcess.Launch newPod() {
       return configure(Pod.ofImage("consume"), "consume")
-          // Four optimizing compilers would take both processors for minutes.
+          // Turn off the optimizing JIT, which in four pods would occupy both cores for minutes.
           .with("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
           .with("PUBSUB_EMULATOR_HOST", "127.0.0.1:" + toPubSub.port());
     }
@@ -212,10 +210,10 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     }
   }
 
-  /** With events of 400 bytes. */
+  /** Measures how dispatch scales, with events of 400 bytes. */
   private static final class Dispatch extends ScalingBenchmark {
 
-    /** With less, one process would use most of two processors. */
+    /** The latency of a publish request. With less, one pod would nearly saturate two cores. */
     private static final Duration PUBLISH = Duration.ofMillis(800);
 
     private static final int EVENTS = 200_000;

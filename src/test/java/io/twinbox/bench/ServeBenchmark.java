@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures serve for three topics and four consumers, with the Java options of the image in a
- * container of 1 GiB. Argument: the messages of each round.
+ * Measures the command serve with three topics and four consumers, using the JVM options of a
+ * container with 1 GiB. The argument is the number of messages per round.
  */
 public final class ServeBenchmark {
 
@@ -58,7 +58,7 @@ public final class ServeBenchmark {
       compareWithPod(messages);
       System.out.printf(
           "After one consumer's backlog: at most %d MiB%n", Pod.peakMemory(service.pid()));
-      // The nightly reconcile is now due.
+      // Make the nightly reconcile due, so that it runs while the consumers are under load.
       together.jdbc.update("UPDATE twinbox_tick SET due_at = now() WHERE job = 'reconcile'");
       long results = together.count("reconcile_result");
       loadAllConsumers(messages);
@@ -82,7 +82,7 @@ public final class ServeBenchmark {
   }
 
   private void measureIdle(TwinboxProcess service) throws InterruptedException {
-    // The pools shrink, and the compiler finishes most of its work.
+    // Wait until the connection pools have shrunk and JIT compilation has mostly finished.
     TimeUnit.SECONDS.sleep(2 * IDLE_SECONDS);
     String total =
         "SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = current_database()";

@@ -14,8 +14,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Measures the processor time of the shop's pods at 10 orders per second, in each minute. As in the
- * manifests, dispatch and consume have two pods each. Argument: minutes.
+ * Measures the CPU time per minute of the example shop's pods at 10 orders per second. As in the
+ * manifests, dispatch and consume have two pods each. The argument is the duration in minutes.
  */
 public final class ShopBenchmark extends TwinboxTest {
 

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 
 /**
- * The driver's sockets to a database that is 1 ms away: each request leaves that much later. Unlike
- * a proxy, this takes no processor time from what is measured.
+ * A socket factory for the JDBC driver that delays each write by 1 ms, to simulate network latency.
+ * Unlike a proxy, it takes no CPU time away from the measured process.
  */
 public final class SlowSockets extends SocketFactory {
 
@@ -30,7 +30,7 @@ public final class SlowSockets extends SocketFactory {
     };
   }
 
-  // The driver does not use these.
+  // The JDBC driver calls only createSocket() without arguments, so the overloads are unsupported.
 
   @Override
   public Socket createSocket(String host, int port) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Judges a run by its inputs, the provider's records and the tables. */
+/** Checks that the published events, the provider's charges and the consumer's tables agree. */
 final class Checker {
 
   static final int MAX_ATTEMPTS = 3;
@@ -22,10 +22,10 @@ final class Checker {
   private final Events events;
   private final Provider provider;
 
-  /** How many requests the provider had got for each event when it was discarded. */
+  /** The number of requests that the provider had received for each event when it was discarded. */
   private final Map<Event, Integer> discarded = new ConcurrentHashMap<>();
 
-  /** How many events had been sent at each time that a pod was killed or frozen. */
+  /** For each time that a pod was killed or frozen, the number of events published until then. */
   private final List<Integer> interruptions = new CopyOnWriteArrayList<>();
 
   Checker(JdbcTemplate jdbc, Events events, Provider provider) {
@@ -42,7 +42,7 @@ final class Checker {
     interruptions.add(events.count());
   }
 
-  /** An attempt counts if its event is to blame, or if its process has ended during it. */
+  /** Asserts that only an event's own failures, or killed or frozen pods, made it a dead letter. */
   void checkDeadLetters() {
     jdbc.query(
         "SELECT key FROM inbox_dead",
@@ -66,7 +66,7 @@ final class Checker {
         "" + event.number());
   }
 
-  /** When all faults have ended and nothing waits. */
+  /** Asserts at the end that each event was charged and applied once, in order, or discarded. */
   void checkEffects() {
     List<Charge> entries =
         jdbc.query(

@@ -1,6 +1,6 @@
 package io.twinbox.faults;
 
-/** A customer's events are ordered by their numbers, unless its name ends with a star. */
+/** A test event. The customer is its ordering key, unless the customer's name ends with a star. */
 record Event(int number, String customer) {
 
   String orderingKey() {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Publishes the events of a run, and remembers them. */
+/** Publishes the events of a fault test, and remembers them for the checks. */
 final class Events {
 
   private final Map<Integer, Event> sent = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ final class Events {
     topic.accept(IntStream.range(0, count).mapToObj(i -> message(next(customer))).toList());
   }
 
-  /** Sends an event whose handler or commit fails this often. */
+  /** Publishes an event whose handler or commit fails the given number of times. */
   synchronized void sendPoison(String customer, int failures, boolean atCommit) {
     Event event = next(customer);
     jdbc.execute("CREATE SEQUENCE runs_" + event.number());

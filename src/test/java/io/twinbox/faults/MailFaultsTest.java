@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sends mails through overlapping faults, to a service that knows no idempotency key. */
+/** Sends mails during overlapping faults, to a service that does not support idempotency keys. */
 @Tag("long")
 class MailFaultsTest extends Faults {
 
@@ -33,7 +33,7 @@ class MailFaultsTest extends Faults {
           Kind.KILL);
 
   @Test
-  void noMailIsSentTwiceAndEachIsSentOrListedForAnOperator() throws Exception {
+  void underFaultsNoMailIsSentTwiceAndEachIsSentOrBecomesADeadLetter() throws Exception {
     begin(1, 2, Map.of("twinbox.consume.repeat-call", "0s"));
     provider.ignoreKeys();
     List<Runnable> troubles =
@@ -62,7 +62,7 @@ class MailFaultsTest extends Faults {
         jdbc.queryForList(
             "SELECT count(*), min(left(error, 70)) AS error FROM twinbox_failure GROUP BY group_id"));
 
-    // The operator looks each one up at the service.
+    // The operator looks up each dead letter at the mail service, and settles its call.
     await(
         () -> {
           operator.settle();
@@ -71,7 +71,7 @@ class MailFaultsTest extends Faults {
     checker.checkEffects();
   }
 
-  /** Each fault begins while mails are being sent, and most overlap with another. */
+  /** Injects each fault while mails are being sent. Most faults overlap with another fault. */
   private void endure() {
     Deque<Fault> active = new ArrayDeque<>();
     for (Kind kind : KINDS) {
@@ -99,7 +99,7 @@ class MailFaultsTest extends Faults {
     awaitPods();
   }
 
-  /** An operator who replays everything, without a look at the service. */
+  /** Simulates an operator who replays all dead letters without checking the mail service. */
   private Fault replays() {
     Runnable replay =
         () -> jdbc.execute("SELECT inbox_replay(array_agg(id), 'test') FROM inbox_dead");

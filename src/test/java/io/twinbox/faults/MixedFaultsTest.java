@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs a topic with ordering keys and a call through faults that overlap. The seed decides the
+ * Tests a consumer with ordering keys and a call under overlapping faults. The seed decides the
  * faults and their order, but not how threads interleave. {@code mvn -Plong test
- * -Dtest=MixedFaultsTest -Dseeds=1-50} runs more of them.
+ * -Dtest=MixedFaultsTest -Dseeds=1-50} runs more seeds.
  */
 class MixedFaultsTest extends Faults {
 
@@ -31,11 +31,11 @@ class MixedFaultsTest extends Faults {
 
   @Test
   @Tag("slow")
-  void eachKindOfFaultMeetsOthers() throws Exception {
+  void eventsAreAppliedOnceWhenFaultsOfEveryKindOverlap() throws Exception {
     begin(0, 1);
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     Collections.shuffle(kinds, random);
-    // The only process has to be frozen before it is killed.
+    // Move KILL after FREEZE, because there is only one process to freeze.
     kinds.remove(Kind.KILL);
     kinds.add(Math.max(kinds.indexOf(Kind.FREEZE) + 1, kinds.size() - 3), Kind.KILL);
     judge(0, () -> endure(kinds, 500));
@@ -50,7 +50,7 @@ class MixedFaultsTest extends Faults {
   @Tag("long")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void eventsTakeEffectOnceAndTheBacklogDrains(long seed) throws Exception {
+  void underRandomFaultsEventsAreAppliedOnceAndTheBacklogDrains(long seed) throws Exception {
     begin(seed, 2);
     List<Kind> kinds = Stream.generate(() -> pick(List.of(Kind.values()))).limit(20).toList();
     judge(
@@ -78,7 +78,7 @@ class MixedFaultsTest extends Faults {
         seed, faults, events.count(), count("inbox_message"), history.get(history.size() - 1));
   }
 
-  /** Begins one fault after another, and ends them in any order. */
+  /** Starts the faults one after another, and ends them in random order. */
   private void endure(List<Kind> kinds, int maxMillis) {
     for (Kind kind : kinds) {
       while (active.size() > random.nextInt(MAX_AT_ONCE) && random.nextInt(3) > 0
@@ -100,7 +100,7 @@ class MixedFaultsTest extends Faults {
     note("the backlog has drained");
   }
 
-  /** A pod can confirm a pause only if it runs and reaches the database. */
+  /** Ends the faults that keep pods from confirming a pause, and publishes during the pause. */
   private void loadAfterConfirmation() {
     active.stream()
         .filter(f -> f.name().matches("FREEZE.*|DATABASE.*"))
@@ -123,7 +123,7 @@ class MixedFaultsTest extends Faults {
     note("ends: " + fault.name());
   }
 
-  /** The load: one busy customer, and some others. */
+  /** Publishes one event for the busiest customer, and one for the next customer in rotation. */
   private boolean send() {
     if (!quiet) {
       events.send(CUSTOMERS.get(0), 1);
@@ -150,7 +150,7 @@ class MixedFaultsTest extends Faults {
         });
   }
 
-  /** Events per second for a backlog of eight keys, in Pub/Sub or behind dead letters. */
+  /** Returns the events per second at which a backlog of stored or Pub/Sub messages drains. */
   private double rate(boolean stored) {
     List<String> customers = CUSTOMERS.subList(0, 8);
     if (stored) {
@@ -165,7 +165,7 @@ class MixedFaultsTest extends Faults {
     return 600e9 / (System.nanoTime() - began);
   }
 
-  /** Meanwhile, faults act and dead letters are checked. */
+  /** Waits for a condition, while keeping the active faults going and checking the dead letters. */
   private void await(String what, Callable<Boolean> condition) {
     try {
       eventually()

@@ -9,10 +9,10 @@ import java.util.Random;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Repairs stored messages as the docs say, whatever the pods are doing with them. */
+/** A simulated operator who repairs stored messages as the docs say, while the pods are running. */
 record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker checker) {
 
-  /** Settles the calls that the provider has given up on, and replays all other dead letters. */
+  /** Settles the calls whose outcome is unknown, and replays all other dead letters. */
   void replay() {
     checker.checkDeadLetters();
     settle();
@@ -30,7 +30,7 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
       } else if (charge.isPresent()) {
         repair("call_answer(?, ?, 'found')", id, charge.get().response());
       } else if (!repair("call_repeat(ARRAY[?], true, 'not found')", id)) {
-        // The call of a killed pod counts as in flight for ten minutes.
+        // The call of a killed pod counts as in flight for ten minutes, so cut that wait short.
         jdbc.update(
             "UPDATE transactional_inbox_call SET running = '{}' WHERE idempotency_key = ? AND now() - interval '15 s' > ALL (running)",
             letter.get("key"));
@@ -44,7 +44,7 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
         "UPDATE transactional_inbox_call SET running = '{}' WHERE running <> '{}' AND now() - interval '15 s' > ALL (running)");
   }
 
-  /** Discards a message that has failed, or the one whose turn has come. */
+  /** Discards a random stored message that is dead, being retried or due. */
   void discard(Random random) {
     List<Map<String, Object>> stored =
         jdbc.queryForList(
@@ -63,7 +63,7 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
 
   private boolean repair(String function, Object... arguments) {
     try {
-      // A frozen pod may hold the message.
+      // Use a lock timeout, because a frozen pod may hold the lock on the message's row.
       return jdbc.queryForObject(
           "SELECT %s = 1 FROM set_config('lock_timeout', '300ms', true)".formatted(function),
           Boolean.class,

@@ -13,18 +13,18 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
-/** Charges once for each key, fails as it is told to, and keeps its own records. */
+/** A fake payment provider that charges once per idempotency key, and fails on demand. */
 final class Provider implements AutoCloseable {
 
   enum Trouble {
     TOO_MANY_REQUESTS,
     UNAVAILABLE,
     REFUSAL,
-    /** Charges, and responds late or after the caller's timeout. */
+    /** The provider charges, but responds slowly, sometimes after the caller's timeout. */
     SLOW,
-    /** May charge, and responds with a 500 whenever it sees the key. */
+    /** The provider may charge, and responds with 500 to every use of the idempotency key. */
     FINAL_ERROR,
-    /** May charge, and responds with a 502. */
+    /** The provider may or may not charge, and responds with 502. */
     BAD_GATEWAY
   }
 
@@ -55,12 +55,12 @@ final class Provider implements AutoCloseable {
     server.answerAfter(this::delay);
   }
 
-  /** From now on, each request is a new one, as for most mail services. */
+  /** Makes the provider ignore idempotency keys, as most mail services do. */
   synchronized void ignoreKeys() {
     ignoresKeys = true;
   }
 
-  /** Fails this share of the requests for some events, and returns what ends that. */
+  /** Fails a share of the requests for the affected events, until the returned action is run. */
   synchronized Runnable fail(Trouble trouble, Predicate<Event> affected, double share) {
     Rule rule = new Rule(trouble, affected, share);
     rules.add(rule);
@@ -71,7 +71,10 @@ final class Provider implements AutoCloseable {
     rules.remove(rule);
   }
 
-  /** Notes requests that differ from an earlier one with their key which may have taken effect. */
+  /**
+   * Responds to a request. Records its idempotency key if an earlier request with that key had a
+   * different body and may have been charged.
+   */
   private synchronized Answer answer(Request request) {
     if (!bodies.getOrDefault(request.key(), request.body()).equals(request.body())) {
       changedRequests.add(request.key());

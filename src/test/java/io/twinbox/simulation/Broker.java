@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Pub/Sub: a list of messages for each consumer, which keeps the order of each ordering key. */
+/** A simulated Pub/Sub with one backlog per consumer, delivered in order per ordering key. */
 final class Broker {
 
   private static final Duration RETENTION = Duration.ofDays(7);
 
-  /** The orders that were ever published. */
+  /** The numbers of all orders whose event has been published at least once. */
   final Set<Integer> published = new HashSet<>();
 
   boolean rejectsNext;
@@ -43,7 +43,7 @@ final class Broker {
     return backlogs.getOrDefault(consumer, new ArrayList<>());
   }
 
-  /** Takes what the route publish sends, and returns the parameters of settle.sql. */
+  /** Publishes a batch of events, and returns the outcome as parameters for dispatch/settle.sql. */
   Map<String, Object> publish(List<?> events, List<Pod> consumers) {
     List<Long> accepted = new ArrayList<>();
     List<String> ids = new ArrayList<>();
@@ -102,7 +102,6 @@ final class Broker {
     }
   }
 
-  /** Empties a subscription. */
   void seek(Pod consumer) {
     backlog(consumer).clear();
     lastAcknowledged.remove(consumer);

@@ -16,25 +16,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.core.NestedExceptionUtils;
 
-/** What the operator decides to do, by the steps that the docs and the errors give. */
+/** The simulated operator's planned changes, such as erasing an order or adding a consumer. */
 final class Changes {
 
   private static final Pattern FROM = Pattern.compile("twinbox\\.produce\\.from=(\\S+Z)");
   private static final Pattern ACCEPT = Pattern.compile("`(accept-name .*?)`");
 
-  /**
-   * @param erase the command, or null for a discard
-   */
+  /** A discarded or erased order. {@code erase} is the erase command, or null for a discard. */
   record Drop(List<Pod> consumers, int order, String erase) {}
 
-  /** What has to be done again if a restore undoes it. */
+  /** The discards and erasures since the backup, which have to be repeated after a restore. */
   final List<Drop> sinceBackup = new ArrayList<>();
 
   final List<Integer> cancelledSinceBackup = new ArrayList<>();
   final List<Integer> erased = new ArrayList<>();
   final List<Pod> pausedForDiscards = new ArrayList<>();
 
-  /** The command inbox-history, if it has run since the backup. */
+  /** The command line of inbox-history, or null if that command has not run since the backup. */
   String history;
 
   private Instant historyAt;
@@ -118,7 +116,10 @@ final class Changes {
     }
   }
 
-  /** A message that the restore has lost can only be discarded when it is stored again. */
+  /**
+   * Repeats the cancellations and erasures that a restore has undone. A lost message can be
+   * discarded only once it is stored again, so its consumer is paused until then.
+   */
   void repeatDuringHold() {
     cancelledSinceBackup.forEach(
         order -> operator.run(machines.orders, "outbox-discard --ids=event:" + order + COMMIT));
@@ -162,7 +163,7 @@ final class Changes {
     return orders.keySet().stream().filter(key -> orders.get(key) == order).toList();
   }
 
-  /** Follows "Erase a customer" in the runbook. */
+  /** Erases an order by following the section "Erase a customer" of the runbook. */
   void erase(int choice) {
     Map<String, Integer> events = world.inOutbox("true");
     events.putAll(world.scheduled("true"));
@@ -198,14 +199,14 @@ final class Changes {
         "outbox-republish --since=" + World.START + COMMIT);
   }
 
-  /** The table stays the same. As the error demands, the old produce has a last successful run. */
+  /** Renames the source of the same table, after the required last run under the old name. */
   void renameSource() {
     if (!world.produce()) {
       return;
     }
     world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
     for (Order order : world.model.orders) {
-      // docs/add-a-topic.md: earlier rows that arrive late are never read.
+      // Late rows from before a rename are never read (docs/add-a-topic.md), so do not expect them.
       if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
         machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
       }
@@ -215,7 +216,7 @@ final class Changes {
     start(machines.orders);
   }
 
-  /** Starts a pod, and does what it says if it refuses. */
+  /** Starts a pod. If the start fails and asks for accept-name, follows that advice and retries. */
   void start(Pod pod) {
     try {
       pod.start();
@@ -235,7 +236,7 @@ final class Changes {
     }
   }
 
-  /** Follows "Start a consumer with the past", with or without an old system that has charged. */
+  /** Adds the consumer billing with the topic's history, sometimes replacing an old system. */
   void addBilling(int choice) {
     Pod billing = machines.billing;
     if (world.broker.isSubscribed(billing)) {
@@ -253,7 +254,7 @@ final class Changes {
       world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
     } else {
       history += " --calls-from=" + world.now();
-      // The old system has not seen what is due later.
+      // The old system has charged all orders so far, except those that are scheduled for later.
       world.model.orders.stream()
           .map(Order::number)
           .filter(
@@ -264,7 +265,8 @@ final class Changes {
       world.earliestRow = world.now();
     }
     if (runHistory().exitCode() != 0) {
-      // After a rename, the error says to wait for the old source's lookback, and prints a command.
+      // inbox-history fails after a source is renamed. Wait until the old source's lookback has
+      // passed, and run the command that the error prints.
       world.pass(Duration.ofHours(2));
       billing.heartbeat();
       runHistory()
@@ -279,7 +281,7 @@ final class Changes {
     operator.run(billing, "resume" + COMMIT);
   }
 
-  /** After a restore, the command asks when it first ran. */
+  /** Runs inbox-history, adding the time of its first run if it asks for that after a restore. */
   Result runHistory() {
     Result result = operator.run(machines.billing, history);
     return result.err().contains("--waive-until")
@@ -295,7 +297,8 @@ final class Changes {
     if (!world.broker.isSubscribed(machines.ledger)) {
       world.story.tell(Kind.ADD_LEDGER, "The ledger is added, without the past.");
       world.broker.published.forEach(world.model::predatesLedger);
-      // Any sooner, it might count as having begun with its topic. See docs/guarantees.md.
+      // Wait 16 minutes. reconcile may expect a consumer that starts within 15 minutes of its topic
+      // to have all events (docs/guarantees.md).
       world.pass(Duration.ofMinutes(16));
       world.broker.subscribe(machines.ledger);
       machines.ledger.start();

@@ -20,12 +20,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/**
- * A real database with the simulation's clock. Its sessions are reused, because new ones are slow.
- */
+/** A real database with a simulated clock. It reuses sessions, because opening one is slow. */
 final class Database {
 
-  /** Sees each statement and commit of a connection before the database does. */
+  /** Intercepts each statement and commit of a connection before it reaches the database. */
   interface Wire {
     void send(String sql) throws SQLException;
   }
@@ -37,7 +35,7 @@ final class Database {
   private final Deque<Session> idleOfPods = new ConcurrentLinkedDeque<>();
   private final Deque<Session> idleOfCommands = new ConcurrentLinkedDeque<>();
 
-  /** Creates a copy of what {@link #createTemplate} has made. */
+  /** Creates a database as a copy of the template from {@link #createTemplate}. */
   Database(LocalPostgres server, String name) {
     url = server.url(name);
     this.name = name;
@@ -85,17 +83,13 @@ final class Database {
     jdbc.execute("CALL simulation.back_up('latest')");
   }
 
-  /**
-   * @param isCopy whether its tables are new ones, as from a dump
-   */
+  /** Restores the latest backup. With {@code isCopy}, the tables look recreated, as from a dump. */
   void restore(boolean isCopy) {
     jdbc.execute("CALL simulation.restore('latest')");
     jdbc.update("UPDATE twinbox_database SET tables = 'of the old database' WHERE ?", isCopy);
   }
 
-  /**
-   * @param wire null for a command
-   */
+  /** Returns a connection for a pod, or for an operator's command if {@code wire} is null. */
   Connection connect(Wire wire) throws SQLException {
     Deque<Session> idle = wire == null ? idleOfCommands : idleOfPods;
     Session session = idle.poll();
@@ -103,7 +97,7 @@ final class Database {
       Properties properties = Driver.parseURL(url, new Properties());
       PGProperty.USER.set(properties, wire == null ? "operator" : LocalPostgres.USER);
       PGProperty.PASSWORD.set(properties, wire == null ? "operator" : LocalPostgres.PASSWORD);
-      // A prepared statement would not see that a command's temporary table hides another.
+      // Commands avoid prepared statements, which miss that a temporary table shadows a table.
       PGProperty.PREPARE_THRESHOLD.set(properties, wire == null ? 0 : 5);
       session = new Session(properties, idle);
     }
@@ -114,7 +108,7 @@ final class Database {
   private final class Session extends PgConnection {
     private final Deque<Session> idle;
 
-    /** Null while it is idle. */
+    /** The interceptor of this session's statements, or null while the session is idle. */
     private volatile Wire wire;
 
     Session(Properties properties, Deque<Session> idle) throws SQLException {

@@ -12,9 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The operator commits call-settle with whatever was exported, and looks closer only if it objects.
- */
+/** Runs call-settle like a careless operator, who corrects an export only if the command fails. */
 final class Exports {
 
   enum Flaw {
@@ -23,7 +21,7 @@ final class Exports {
     MIXED
   }
 
-  /** Null while exports are perfect. */
+  /** The flaw in the first export that the operator tries, or null if exports are correct. */
   Flaw flaw;
 
   private final World world;
@@ -35,9 +33,8 @@ final class Exports {
   }
 
   /**
-   * Returns whether nothing is left in doubt.
-   *
-   * @param keys those of all calls since that time, oldest first
+   * Settles calls from an export, and returns whether none is left in doubt. {@code keys} are the
+   * idempotency keys of all calls from {@code since} on, oldest first.
    */
   boolean settle(Pod consumer, String command, Instant since, List<String> keys) {
     List<String> complete = keys;

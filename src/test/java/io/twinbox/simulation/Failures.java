@@ -14,9 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/**
- * How the operator follows the advice of the command failures, with the services' records at hand.
- */
+/** Simulates an operator who follows the advice that the command {@code failures} prints. */
 final class Failures {
 
   private static final Pattern SETTLE =
@@ -43,7 +41,7 @@ final class Failures {
     this.exports = new Exports(world, operator);
   }
 
-  /** Returns whether anything was failing or dead. */
+  /** Repairs the failures of all consumers, and returns whether there were any. */
   boolean settle(int choice) {
     return machines.consumers.stream().filter(consumer -> settle(consumer, choice)).count() > 0;
   }
@@ -54,7 +52,7 @@ final class Failures {
       return false;
     }
     JsonNode groups = operator.look(consumer, "failures --json").json();
-    // call-settle takes all calls in doubt at once.
+    // Collect the calls in doubt, because one run of call-settle settles them all.
     Map<String, Integer> inDoubt = new LinkedHashMap<>();
     String doubtAdvice = null;
     for (JsonNode group : groups) {
@@ -96,7 +94,7 @@ final class Failures {
     return !groups.isEmpty();
   }
 
-  /** Whether the order has taken effect under another id, or is about to. */
+  /** Returns whether the order has been applied under another event id, or is about to be. */
   private boolean isCopy(Pod consumer, String key, int order) {
     String table = consumer == machines.ledger ? "booking" : "payment";
     Map<String, Integer> others =
@@ -113,7 +111,7 @@ final class Failures {
                 .isEmpty());
   }
 
-  /** Takes any of the offered repairs that fits what the service has done. */
+  /** Runs one of the suggested repairs that agrees with the external service's records. */
   private void repair(Pod consumer, String key, int order, String offered, int choice) {
     List<Repair> fitting = new ArrayList<>();
     for (String name : offered.split(", ")) {
@@ -130,7 +128,7 @@ final class Failures {
       } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
         fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
       } else if (name.equals("call-same-account") && world.services.hasSameAccount(order)) {
-        // It saves the look at the service, so the operator prefers it.
+        // The operator prefers call-same-account, which needs no search in the service's records.
         operator.follow(new Repair(consumer, command, () -> world.services.hasSameAccount(order)));
         return;
       } else if (name.equals("call-answer") && done(consumer, order) > 0) {
@@ -142,9 +140,7 @@ final class Failures {
     }
   }
 
-  /**
-   * The provider exports its keys. Mails, and calls that these leave open, are found by content.
-   */
+  /** Settles charges in doubt by idempotency key, and mails and remaining charges by content. */
   private void settleDoubts(Pod consumer, Map<String, Integer> calls, MatchResult advice) {
     Instant since = Instant.parse(advice.group(1));
     List<String> byKey =
@@ -180,7 +176,10 @@ final class Failures {
     return requests(consumer).stream().mapToInt(r -> world.services.count(r, order)).sum();
   }
 
-  /** The operator relies on Twinbox to remember a request that it has seen succeed. */
+  /**
+   * Returns whether the operator believes that a call was never made. The operator overlooks a
+   * request that Twinbox saw succeed, and relies on Twinbox to remember that request.
+   */
   private boolean seemsNeverMade(Pod consumer, int order) {
     boolean isConfirmed =
         consumer == machines.mail && world.services.confirmedMails.contains(order);

@@ -1,11 +1,11 @@
 package io.twinbox.simulation;
 
-/** What a step can be. Each is valid in any state, and may do nothing. */
+/** The kinds of simulation steps. Each kind is valid in any state, but may do nothing. */
 enum Kind {
-  // These say how the world is set up, wherever they stand.
+  // The first three kinds configure the whole simulation, wherever they appear among the steps.
   TWO_DATABASES(Use.ONCE, 1),
   TAKEOVER(Use.ONCE, 1),
-  /** The handler of a mail schedules the next one, for half a year. */
+  /** The handler of each mail schedules a reminder mail, in a chain that lasts half a year. */
   REMINDERS(Use.ONCE, 1),
 
   ROW(Use.ORDER, 4),
@@ -13,7 +13,7 @@ enum Kind {
   EVENT(Use.ORDER, 4),
   EVENT_WITHOUT_KEY(Use.ORDER, 4),
   SCHEDULED_EVENT(Use.ORDER, 4),
-  /** From now on, the ledger's handler schedules its receipts instead of emitting them. */
+  /** From now on, the ledger's handler schedules its receipt events instead of emitting them. */
   DELAY_RECEIPTS(Use.ONCE, 1),
 
   PRODUCE(Use.ALWAYS, 1),
@@ -38,26 +38,24 @@ enum Kind {
   BREAK_HANDLER(Use.SOMETIMES, 2),
   FIX_HANDLERS(Use.SOMETIMES, 1),
   EDIT_CALL(Use.SOMETIMES, 1),
-  /** Billing gets another address, another account, or a new key for the same account. */
+  /** Billing is deployed with another provider URL, another account, or a new API key. */
   CHANGE_SETTING(Use.SOMETIMES, 1),
   /** An order's charge gets a 502, and the team reacts by changing the call or a setting. */
   OUTAGE(Use.SOMETIMES, 1),
 
   SETTLE_FAILURES(Use.SOMETIMES, 3),
-  /** What the runbook says to do when a handler is fixed. */
+  /** The operator replays all dead letters, as the runbook advises after fixing a handler. */
   REPLAY_ALL(Use.SOMETIMES, 2),
   /** An order's charge is refused, and the operator picks one of the offered repairs at once. */
   REFUSED_ORDER(Use.ORDER, 4),
   /** From now on, the operator tries each kind of replay before settling calls in doubt. */
   HASTE(Use.ALWAYS, 2),
-  /**
-   * From now on, the first try at each export is empty, cut off, or has another consumer's rows.
-   */
+  /** From now on, each export is at first empty, truncated, or mixed with foreign rows. */
   BAD_EXPORT(Use.SOMETIMES, 2),
   RECONCILE(Use.SOMETIMES, 1),
-  /** The operator writes down the next repairs instead of running them. */
+  /** The operator postpones the next repairs, which RUN_OLD_REPAIR may run later. */
   PUT_OFF(Use.SOMETIMES, 2),
-  /** Runs a repair that was put off, or has been run already. */
+  /** The operator runs a postponed repair, or repeats an earlier repair. */
   RUN_OLD_REPAIR(Use.SOMETIMES, 3),
   PAUSE(Use.SOMETIMES, 1),
   RESUME(Use.SOMETIMES, 1),
@@ -67,9 +65,9 @@ enum Kind {
   ERASE(Use.SOMETIMES, 1),
   REPUBLISH(Use.SOMETIMES, 1),
   RENAME_SOURCE(Use.ONCE, 1),
-  /** Billing is not there from the start, and gets the history. */
+  /** The consumer billing is added during the simulation, and gets the topic's past events. */
   ADD_BILLING(Use.ONCE, 1),
-  /** The ledger is not there from the start, and does not get the past. */
+  /** The consumer ledger is added during the simulation, without the topic's past events. */
   ADD_LEDGER(Use.ONCE, 1),
   BACK_UP(Use.PAIRED, 0),
   RESTORE(Use.PAIRED, 0),
@@ -77,7 +75,7 @@ enum Kind {
 
   enum Use {
     ALWAYS,
-    /** A seed has at least one of these. */
+    /** Marks the kinds of steps that place an order. Every seed enables at least one such kind. */
     ORDER,
     SOMETIMES,
     ONCE,
@@ -87,7 +85,7 @@ enum Kind {
   final Use use;
   final int weight;
 
-  /** For a fault that waits until a process gets as far. */
+  /** The log text for a failed request or a crash, or null for other kinds of steps. */
   final String words;
 
   Kind(Use use, int weight) {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.springframework.util.FileSystemUtils;
 
-/** What is started once for all seeds: PostgreSQL, BigQuery, the services' port and the pods. */
+/** The infrastructure that all seeds share: PostgreSQL, BigQuery, an HTTP server and the pods. */
 final class Machines implements AutoCloseable {
 
   private static final Path TOPICS = Path.of("src/test/resources/simulation/topics");
@@ -31,19 +31,19 @@ final class Machines implements AutoCloseable {
   /** The settings of every process and command. */
   final Map<String, Object> environment = new HashMap<>();
 
-  /** Runs produce and dispatch for the topic orders. */
+  /** The pod that runs produce and dispatch for the topic orders. */
   final Pod orders;
 
   final Pod ledger;
   final Pod billing;
 
-  /** Also dispatches the receipts, which the ledger emits in its database. */
+  /** The mail consumer's pod, which also publishes the receipt events that the ledger emits. */
   final Pod mail;
 
   final List<Pod> consumers;
   final List<Pod> pods;
 
-  /** The consumers' database, which may be the outbox's. */
+  /** The consumers' database, which may be the same as the outbox's database. */
   volatile Database inbox;
 
   volatile HttpHandler services;
@@ -55,7 +55,7 @@ final class Machines implements AutoCloseable {
   private final Database second;
   private boolean callIsEdited;
 
-  /** Each path and each account has its own idempotency keys. The secret makes no difference. */
+  /** A provider login. Idempotency keys are scoped by path and account, but not by secret. */
   record Login(String path, String account, int secret) {
     static final Login FIRST = new Login("", "shop", 1);
   }
@@ -74,7 +74,7 @@ final class Machines implements AutoCloseable {
     String host = "127.0.0.1:" + http.getAddress().getPort();
     environment.put("provider.url", "http://" + host);
     environment.put("provider.key", "shop 1");
-    // No pod has a client that would use it.
+    // The Pub/Sub address is a placeholder, because no simulated pod has a Pub/Sub client.
     environment.put("pubsub.emulator.host", host);
     environment.put("bigquery.emulator.host", bigQuery.url());
     environment.put("google.cloud.project", "simulation");
@@ -95,7 +95,7 @@ final class Machines implements AutoCloseable {
     return new Pod(dir.getFileName().toString(), dir, database, settings);
   }
 
-  /** Leaves nothing of the last seed. */
+  /** Stops the pods, and resets the data and settings that the previous seed has changed. */
   void reset(boolean twoDatabases) {
     pods.forEach(Pod::stop);
     inbox = twoDatabases ? second : outbox;
@@ -117,7 +117,7 @@ final class Machines implements AutoCloseable {
     return hasTwoDatabases() ? List.of(outbox, inbox) : List.of(outbox);
   }
 
-  /** Returns what a command that has both databases needs in order to use this one. */
+  /** Returns the --database option that selects a database, or "" if there is only one. */
   String option(Database database) {
     return !hasTwoDatabases()
         ? ""
@@ -128,7 +128,7 @@ final class Machines implements AutoCloseable {
     return inbox != outbox;
   }
 
-  /** Changes the topic.properties of orders. */
+  /** Changes a setting of the topic orders, both in its pod and in its topic.properties. */
   void configureTopic(String setting, Object value) {
     orders.settings.put(setting, value.toString());
     edit(
@@ -136,7 +136,7 @@ final class Machines implements AutoCloseable {
         text -> text.replaceAll("(?m)^" + setting + "=.*\n", "") + setting + "=" + value + "\n");
   }
 
-  /** Deploys billing with another suffix of its idempotency key, or with the first one again. */
+  /** Redeploys billing, switching its idempotency key's suffix between /charge and /edited. */
   void editCall() {
     callIsEdited = !callIsEdited;
     edit(

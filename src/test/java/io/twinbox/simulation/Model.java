@@ -15,10 +15,10 @@ import java.util.function.IntPredicate;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 
-/** What may become of each order. It knows nothing of Twinbox, only what the business has seen. */
+/** The test oracle: which bookings, charges and mails each order must, may and must not cause. */
 final class Model {
 
-  /** A rule has been broken. Shrinking keeps the rule, and may change the order. */
+  /** A broken invariant. A shrunk run must break the same rule, possibly for a different order. */
   static final class Violation extends AssertionError {
     final String rule;
 
@@ -35,12 +35,10 @@ final class Model {
     SCHEDULE
   }
 
-  /**
-   * @param orderingKey null if it has none
-   */
+  /** An order in the simulated shop. Its {@code orderingKey} may be null. */
   record Order(int number, Origin origin, Instant at, String orderingKey) {
 
-    /** For how long the service schedules it, also when it does so again after a restore. */
+    /** Returns how far ahead the order's event is scheduled, also when repeated after a restore. */
     Duration delay() {
       return Duration.ofMinutes(
           origin == Origin.SCHEDULE ? Run.pick(List.of(0, 1, 100, 4000), number) : 0);
@@ -50,7 +48,7 @@ final class Model {
   enum Effect {
     BOOKING("ledger"),
     CHARGE("billing"),
-    /** The record of a charge in billing's table. */
+    /** The row in which the consumer billing records a charge. */
     PAYMENT("billing"),
     MAIL_TO_CUSTOMER("mail"),
     MAIL_TO_SELLER("mail");
@@ -73,9 +71,7 @@ final class Model {
 
   static final String DROPPED = "was cancelled, discarded or erased";
 
-  /**
-   * The days from each mail to the next. A reminder has the number of the mail before it + 1000.
-   */
+  /** The days between reminder mails. A reminder's number is the previous mail's plus 1000. */
   static final List<Integer> REMINDER_DAYS = List.of(1, 1, 30, 60, 90, 1);
 
   boolean hasReminders;
@@ -86,14 +82,12 @@ final class Model {
   private final Set<Integer> notForLedger = new HashSet<>();
   private final Map<Outcome, String> forbidden = new HashMap<>();
 
-  /**
-   * @param count how often an order has an effect at the services or in the current tables
-   */
+  /** Creates a model. {@code count} returns how often an effect has happened for an order. */
   Model(ToIntBiFunction<Effect, Integer> count) {
     this.count = count;
   }
 
-  /** From now on, a consumer owes the order nothing, and must not add to what it has done. */
+  /** Forbids a consumer to cause any effect for the order that it has not caused yet. */
   void forbid(String consumer, int order, String why) {
     excuse(consumer, order);
     for (Effect effect : Effect.values()) {
@@ -110,7 +104,7 @@ final class Model {
     forbid(consumer, order, DROPPED);
   }
 
-  /** outbox_cancel has promised that the order has had no effect, and will have none. */
+  /** Forbids all past and future effects of an order for which outbox_cancel has succeeded. */
   void cancel(int order) {
     for (Effect effect : Effect.values()) {
       excuse(effect.consumer, order);
@@ -118,24 +112,24 @@ final class Model {
     }
   }
 
-  /** The order may or may not take effect. */
+  /** Makes it optional for the consumer to apply the order. */
   void excuse(String consumer, int order) {
     excused.add(new Case(consumer, order));
   }
 
-  /** The order is from before the ledger's time, so the ledger is right without it. */
+  /** Records that the order is older than the consumer ledger, which therefore need not book it. */
   void predatesLedger(int order) {
     excuse("ledger", order);
     notForLedger.add(order);
   }
 
-  /** The operator books the order by hand, which sends no receipt. It may be booked only once. */
+  /** Allows one manual booking of the order, for which no receipt mail is expected. */
   void correct(int order) {
     forbidden.remove(new Outcome(Effect.BOOKING, order));
     excuse("mail", order);
   }
 
-  /** A restore has undone a discard or an erasure, and nobody repeats it. */
+  /** Allows an order's effects again, because a restore has undone its discard or erasure. */
   void allow(String consumer, int order) {
     forbidden
         .entrySet()
@@ -166,7 +160,7 @@ final class Model {
     return IntStream.rangeClosed(0, reminders).mapToObj(i -> order.number + 1000 * i).toList();
   }
 
-  /** The last reminder is due months after any restore. */
+  /** Fails if the call in doubt is the last reminder's, which is due months after any restore. */
   void checkDoubt(int number) {
     if (number / 1000 == REMINDER_DAYS.size()) {
       throw new Violation("Endless doubt", "reminder " + number);
@@ -182,7 +176,7 @@ final class Model {
         .map(number -> new Violation("Missing reminder", "number " + number));
   }
 
-  /** Holds after every step. */
+  /** Checks that no effect has happened twice, and that no forbidden effect has happened. */
   void checkSafety() {
     for (int number : orders.stream().flatMap(order -> withReminders(order).stream()).toList()) {
       for (Effect effect : Effect.values()) {
@@ -199,7 +193,7 @@ final class Model {
     }
   }
 
-  /** Is empty once the faults have ended and the operator has finished. */
+  /** Returns the first required effect that has not happened. None may be missing at the end. */
   Optional<Violation> firstMissing() {
     for (Order order : orders) {
       for (Effect effect : Effect.values()) {
@@ -226,14 +220,15 @@ final class Model {
   }
 
   /**
-   * Compares a verdict of reconcile with the ledger.
+   * Checks a result of reconcile against the ledger's actual bookings.
    *
-   * @param isDefaultSpan false if the operator has chosen where the span begins
-   * @param onlyWaits whether an order will be booked without anybody's help
+   * @param isDefaultSpan false if the operator has chosen the start of the time range
+   * @param onlyWaits whether an order will be booked without a repair
    */
   void checkVerdict(
       String verdict, Instant since, Instant until, boolean isDefaultSpan, IntPredicate onlyWaits) {
-    // inbox-restore can give the ledger its past after all. What that lacks is then a difference.
+    // Orders from before the ledger's start count as missing once inbox-restore has given the
+    // ledger some of them.
     boolean pastCounts =
         !isDefaultSpan
             || (verdict.equals("different")

@@ -15,16 +15,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Reads overview, failures and reconcile, and runs the repairs that they name. What a repair claims
- * about a service is true when it is run, however late that is.
+ * A simulated operator who runs the repairs that overview, failures and reconcile suggest. Even a
+ * postponed repair is run only if it still agrees with the external service's records.
  */
 final class Operator {
 
   static final String COMMIT = " --reason=simulation --yes";
 
-  /**
-   * @param isTrue looks at the service, just before the command is run
-   */
+  /** A repair command. {@code isTrue} checks it against the service's records before each run. */
   record Repair(Pod where, String command, BooleanSupplier isTrue) {}
 
   boolean putsOff;
@@ -48,15 +46,13 @@ final class Operator {
     return terminal.run(where, command, world.now());
   }
 
-  /**
-   * Stands for the alert that makes an operator look. Most looks would find nothing, and are slow.
-   */
+  /** Simulates an alert by checking for matching rows, to avoid slow commands that find nothing. */
   boolean hasAlert(String rows) {
     return machines.databases().stream()
         .anyMatch(database -> !database.jdbc.queryForList("SELECT FROM " + rows).isEmpty());
   }
 
-  /** Runs a command that is meant to change something. */
+  /** Runs a command, and records in the simulation's log whether it changed anything. */
   Result run(Pod where, String command) {
     long before = changes();
     String shown =
@@ -87,7 +83,7 @@ final class Operator {
         .sum();
   }
 
-  /** Runs a repair, unless it is put off. It may be run again at any time. */
+  /** Runs or postpones a repair, and remembers it so that a later step can repeat it. */
   void repair(Pod where, String command) {
     follow(new Repair(where, command, () -> true));
   }
@@ -112,7 +108,7 @@ final class Operator {
     }
   }
 
-  /** Replays everything, or what has an ordinary error, with the command or the SQL function. */
+  /** Replays all dead letters, or those that match an error text, by command or by SQL function. */
   void replayAll(Pod consumer, int choice) {
     if (consumer.isRunning()) {
       world.story.count(Kind.REPLAY_ALL);
@@ -135,7 +131,7 @@ final class Operator {
     }
   }
 
-  /** Ends the pauses that overview shows, whatever their reason. */
+  /** Resumes everything that the command overview shows as paused, except the given pods. */
   void resume(List<Pod> except) {
     if (!hasAlert("twinbox_pause")) {
       return;
@@ -158,20 +154,20 @@ final class Operator {
     }
   }
 
-  /** As the nightly job or a person does, for the topic and its consumers or for one consumer. */
+  /** Runs reconcile for the topic or one consumer, with the default or an explicit time range. */
   void reconcile(int choice) {
     Pod pod =
         Run.pick(
             List.of(
                 machines.ledger, machines.orders, machines.ledger, machines.billing, machines.mail),
             choice);
-    // Only the first run of produce records where the topic starts. See docs/guarantees.md.
+    // Reconcile only after produce has run and recorded the topic's start (docs/guarantees.md).
     if (pod.isRunning() && hasAlert("produce_run")) {
       reconcile(pod, choice / 4 % 2 == 0 ? "" : " --from=" + World.START.minus(Duration.ofDays(3)));
     }
   }
 
-  /** Returns whether a repair has changed something. */
+  /** Reconciles every folder, runs the suggested repairs, and returns whether anything changed. */
   boolean reconcileEverything() {
     long before = changes();
     for (Pod pod : machines.pods) {
@@ -181,7 +177,7 @@ final class Operator {
   }
 
   private void reconcile(Pod pod, String span) {
-    // A FOLDER has only one database.
+    // With two databases, omit reconcile's FOLDER argument, which supports only one database.
     boolean alone = machines.hasTwoDatabases() && pod != machines.mail;
     String from = span.isEmpty() && alone ? " --from=2026-02-01" : span;
     Path csv = machines.topics.resolve("differences.csv");
@@ -206,8 +202,8 @@ final class Operator {
       if (state.path("repair").isTextual()) {
         repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
       } else if (state.path("state").asText().equals("lost")) {
-        // The runbook leaves this to an operator who knows that later consumers may have the
-        // events.
+        // reconcile suggests no republish if newer consumers would get the events too. The runbook
+        // lets the operator decide, and this operator republishes.
         for (JsonNode name : state.path("names")) {
           run(pod, "outbox-republish --ids=" + name.asText() + COMMIT);
         }
@@ -215,7 +211,7 @@ final class Operator {
     }
   }
 
-  /** Books what the file says is missing, as the runbook does after a faulty handler. */
+  /** Books the orders that reconcile's CSV file lists as missing, as the runbook advises. */
   private void bookCorrections(Path csv) {
     for (MatchResult line : MISSING.matcher(Machines.read(csv)).results().toList()) {
       Order order = world.model.orders.get(Integer.parseInt(line.group(1)) - 1);

@@ -45,24 +45,24 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.util.ClassUtils;
 
 /**
- * A process of Twinbox with its real routes. It has no timers and no Pub/Sub client, so it works
- * only when a step tells it to. A crash cuts it off from its database until that step has ended.
+ * A Twinbox process with its real routes, but without timers or a Pub/Sub client, so it works only
+ * when a simulation step calls it. A crash disconnects its database until the step has ended.
  */
 final class Pod implements AutoCloseable {
 
   final String name;
   final Path folder;
 
-  /** Settings that may change between two starts. */
+  /** The settings that the simulation may change between two starts of the pod. */
   final Map<String, Object> settings = new ConcurrentHashMap<>();
 
-  /** Sees the statements of steps, and may call {@link #crash}. */
+  /** Intercepts the SQL statements of the pod's routes, and may call {@link #crash}. */
   volatile Database.Wire wire = sql -> {};
 
   /** Publishes claimed events, and returns the parameters of settle.sql. */
   volatile Function<List<?>, Map<String, Object>> publisher;
 
-  /** Set when time has passed or a command has run. */
+  /** Whether the pod must write a heartbeat, because time has passed or a command has run. */
   boolean heartbeatIsDue;
 
   private final ConfigurableApplicationContext beans;
@@ -107,7 +107,7 @@ final class Pod implements AutoCloseable {
 
   private void takeOver(GenericApplicationContext context) {
     context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("pod", settings));
-    // It refuses a server without fsync. This one never crashes, and is much faster without.
+    // Remove the check that requires fsync. The test server never crashes, and fsync is slow.
     context.addBeanFactoryPostProcessor(
         factory -> {
           if (context.containsBeanDefinition("databaseCheck")) {
@@ -134,7 +134,7 @@ final class Pod implements AutoCloseable {
     return running;
   }
 
-  /** Starts as a new process does, and throws if it refuses to. */
+  /** Simulates the start of a new process, and throws if a startup check fails. */
   void start() {
     running = false;
     crashed = false;
@@ -161,13 +161,13 @@ final class Pod implements AutoCloseable {
     crashed = true;
   }
 
-  /** Does what the timers of a running process do. */
+  /** Writes the heartbeat and renews the consumer's lease, as a real process's timers do. */
   void heartbeat() {
     if (running) {
       for (Pause pause : pauses()) {
         pause.refresh();
         if (!pause.allowsWork()) {
-          // The second report confirms the pause.
+          // Refresh again, because a process confirms a pause only with its next heartbeat.
           pause.refresh();
         }
       }
@@ -179,12 +179,11 @@ final class Pod implements AutoCloseable {
     }
   }
 
-  /** Loads the consumer's folder again. */
   void reload() {
     invokeMethod(beans.getBean(RouteLoader.class), "loadConsumer", camel);
   }
 
-  /** Runs a route of produce. */
+  /** Runs a route of the route set produce, and returns whether it succeeded. */
   boolean produce(String route) {
     return work(
         "produce",
@@ -202,12 +201,12 @@ final class Pod implements AutoCloseable {
     work("dispatch", () -> poll("dispatch-ordered"));
   }
 
-  /** Returns whether the message was acknowledged. */
+  /** Delivers a message to the consumer, and returns whether it was acknowledged. */
   boolean deliver(PubsubMessage message) {
     return work("consume", () -> workers.deliver(message, fill -> run("consume", fill)));
   }
 
-  /** Returns whether a stored message was due. */
+  /** Tries to apply a stored message, and returns whether any was due. */
   boolean attemptStored() {
     return work("consume", () -> workers.attemptStored(() -> poll("replay")));
   }
@@ -268,7 +267,7 @@ final class Pod implements AutoCloseable {
     }
   }
 
-  /** The database rolls back the transaction of a process that has died. */
+  /** Fails every statement of a crashed pod except ROLLBACK, as a real crash also rolls back. */
   private void send(String sql) throws SQLException {
     if (working && !sql.startsWith("ROLLBACK")) {
       if (crashed) {
@@ -287,7 +286,7 @@ final class Pod implements AutoCloseable {
     beans.close();
   }
 
-  /** Stands for the scheduler and for Pub/Sub. Its consumers start nothing by themselves. */
+  /** A Camel component that replaces the scheduler and Pub/Sub, and never triggers a route. */
   private final class Manual extends DefaultComponent {
     @Override
     protected Endpoint createEndpoint(String uri, String path, Map<String, Object> options) {

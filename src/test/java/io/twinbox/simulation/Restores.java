@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Backups, and the steps of docs/restore.md. Anything else may happen between two of them. */
+/** Simulates backups and the tasks of docs/restore.md. Other steps may run between two tasks. */
 final class Restores {
 
   private enum Way {
     COPY,
     SNAPSHOT,
-    /** Nothing notices it, so the operator takes all steps before the pods start. */
+    /** No pod runs to detect this restore, so the operator recovers before starting the pods. */
     SNAPSHOT_WITHOUT_PODS
   }
 
@@ -71,7 +71,7 @@ final class Restores {
     world.story.tell(Kind.BACK_UP, "A backup is taken at %s.", backup);
   }
 
-  /** A backup from before a rename is of no use. See the limits in docs/guarantees.md. */
+  /** Drops the backup, because a backup from before a rename is unusable (docs/guarantees.md). */
   void dropBackup() {
     finish();
     backup = null;
@@ -132,7 +132,7 @@ final class Restores {
     }
   }
 
-  /** Step 1 asks for this, because restore does not know a consumer from after the backup. */
+  /** Runs inbox-restore for a consumer added after the backup, which restore does not know. */
   private void bringBackIfNew(Pod consumer, Instant restoredTo) {
     if (operator.hasAlert(
         "transactional_inbox_consumer WHERE consumer = '%s'".formatted(consumer.name))) {
@@ -182,18 +182,18 @@ final class Restores {
     world.check();
   }
 
-  /** Runs the two commands that restore has printed for a consumer that it has left paused. */
+  /** Runs the two commands that restore printed to recover and resume a paused consumer. */
   private void bringBack(MatchResult commands) {
     Pod consumer = world.consumer(commands.group(1));
     consumer.heartbeat();
-    // Commands that name their consumer work in any folder.
+    // A command with --consumer must work in any folder, so run it in the ledger's folder.
     Pod where = commands.group(2).contains("--consumer=") ? machines.ledger : consumer;
     operator.run(where, commands.group(2));
     changes.discardAgain(consumer);
     operator.run(where, commands.group(3));
   }
 
-  /** Work must then stop, unless docs/guarantees.md lists the step among its limits. */
+  /** Skips a restore task. That must do no harm, except as listed in docs/guarantees.md. */
   private void forget(Task task) {
     world.story.count("forget " + task);
     world.story.tell("The operator forgets the step %s.", task);
@@ -202,7 +202,7 @@ final class Restores {
     } else if (task == Task.REPEAT_REPAIRS) {
       changes.forgetRepairs();
     } else if (task == Task.END_HOLD) {
-      // overview shows the hold, and the operator remembers.
+      // The operator sees in overview that the database is still on hold, and ends the hold late.
       world.flow();
       forgotten = null;
       tasks.addFirst(task);
@@ -219,7 +219,7 @@ final class Restores {
       world.tick();
       machines.pods.forEach(Pod::heartbeat);
       if (operator.hasAlert(JUST_DIED)) {
-        // restore would wait for this, but the clock stands still while a command runs.
+        // Let dead pods' heartbeats expire now, because the clock stands still while restore waits.
         world.pass(Duration.ofSeconds(16));
         machines.pods.forEach(Pod::heartbeat);
       }
@@ -228,7 +228,7 @@ final class Restores {
         printed += result.out();
         return;
       }
-      // The only refusal that is to be expected asks for this.
+      // restore should fail only because produce has not run yet, so run produce and retry.
       world.produce();
     }
     throw new Model.Violation("Endless hold", "restore keeps failing");

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Takes steps in a new world. Then the faults end, and everything must come right. */
+/** One simulation: runs the steps, ends all faults, and checks that every order is completed. */
 final class Run {
 
-  /** A message can need one for each repair, and holds back the next of its ordering key. */
+  /** Recovery rounds per order. Each repair takes a round, while later messages are held back. */
   private static final int ROUNDS_PER_ORDER = 4;
 
   private static final String SCHEDULED =
@@ -27,7 +27,7 @@ final class Run {
 
   final List<Step> steps;
 
-  /** Null if all rules have held. */
+  /** The invariant that this simulation has broken, or null if it has passed. */
   final Violation violation;
 
   Run(Machines machines, Terminal terminal, List<Step> steps) {
@@ -60,7 +60,7 @@ final class Run {
       }
       finish();
       if (steps.stream().anyMatch(step -> step.kind() == Kind.RECONCILE)) {
-        // The next night, when everything has settled.
+        // Reconcile once more when no event is in flight, as the next nightly run would.
         take(Kind.RECONCILE, 0);
         world.check();
       }
@@ -125,7 +125,7 @@ final class Run {
       }
       case SETTLE_FAILURES -> failures.settle(choice);
       case RECONCILE -> {
-        // Only rows that are older than the lookback get a verdict.
+        // reconcile's result is final only for rows older than the lookback, so let time pass.
         if (choice / 8 % 3 < 2) {
           pass(Kind.MINUTES_PASS, Duration.ofMinutes(130));
           world.produce();
@@ -201,10 +201,10 @@ final class Run {
       world.pass(Duration.ofMinutes(20));
       machines.consumers.forEach(Pod::wake);
       world.flow();
-      // Without heartbeats in between, reconcile would always think that they have just come back.
+      // Clock jumps skip heartbeats, so stop reconcile from seeing the consumers as just restarted.
       machines.inbox.jdbc.update("UPDATE transactional_inbox_consumer SET returned_at = NULL");
       world.check();
-      // Begins with the second repair that fits, because the first is the most careful one.
+      // Start with the second suitable repair, to test more than the first and safest choice.
       boolean foundFailures = failures.settle(round + 1);
       if (isScheduled || operator.hasAlert(SCHEDULED)) {
         continue;

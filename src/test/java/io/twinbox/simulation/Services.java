@@ -22,15 +22,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The payment provider, which remembers an idempotency key for a day in each account, and the mail
- * service, which knows none. No restore touches their records.
+ * Simulates a payment provider, which remembers idempotency keys for a day per account, and a mail
+ * service without idempotency keys. A database restore does not affect their records.
  */
 final class Services implements HttpHandler {
 
   static final List<Effect> REQUESTS =
       List.of(Effect.CHARGE, Effect.MAIL_TO_CUSTOMER, Effect.MAIL_TO_SELLER);
 
-  /** A request that was carried out. */
+  /** A request that a service has acted on, by charging or by sending a mail. */
   record Done(Effect effect, int order, String key, Instant at) {}
 
   private final World world;
@@ -41,7 +41,7 @@ final class Services implements HttpHandler {
   /** The accounts that were asked to charge each order. */
   private final Multimap<Integer, String> accounts = HashMultimap.create();
 
-  /** Orders whose first mail Twinbox has seen succeed, as its second request shows. */
+  /** The orders whose first mail Twinbox knows was sent, because it has requested the second. */
   final Set<Integer> confirmedMails = new HashSet<>();
 
   Services(World world) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Finds the fewest and plainest steps that still break the same rule. */
+/** Reduces a failed simulation to the fewest and simplest steps that break the same invariant. */
 final class Shrinker {
 
   private final Function<List<Step>, Run> runner;
@@ -17,7 +17,7 @@ final class Shrinker {
 
   static Run shrink(Run failed, Function<List<Step>, Run> runner) {
     Shrinker shrinker = new Shrinker(failed, runner);
-    // A long run is slow, and most of its kinds have nothing to do with the failure.
+    // First drop whole kinds of steps, because long runs are slow and most kinds are irrelevant.
     for (Kind kind : Kind.values()) {
       shrinker.keepIfFailing(
           shrinker.shortest.steps.stream().filter(s -> s.kind() != kind).toList());

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An operator who does what Twinbox says never moves money wrongly, whatever else happens. {@code
- * -Dseeds=1-50} chooses the seeds. A failure prints its fewest steps, which make a named test.
+ * Tests that an operator who follows Twinbox's advice never causes a wrong charge or booking.
+ * {@code -Dseeds=1-50} chooses the seeds. A failure prints minimal steps for a regression test.
  */
 @Tag("slow")
 class SimulationTest {
@@ -39,13 +39,13 @@ class SimulationTest {
   }
 
   @Test
-  void eachOrderTakesEffectOnce() {
+  void eachOrderIsAppliedOnceUnderRandomFaultsAndRepairs() {
     String[] seeds = System.getProperty("seeds", "1-3").split("-");
     runSeeds(Long.parseLong(seeds[0]), Long.parseLong(seeds[seeds.length - 1]));
   }
 
   @Test
-  void eachKindOfStepAndRepairMeetsOthers() {
+  void theFirst65SeedsPassAndCoverEveryKindOfStepAndRepair() {
     Map<String, Integer> effects = runSeeds(1, 65);
 
     assertThat(effects.keySet())
@@ -58,7 +58,7 @@ class SimulationTest {
   }
 
   @Test
-  void aForgottenStepOfARestoreRepeatsNothing() {
+  void forgettingAStepOfTheRestoreProcedureCausesNoDuplicates() {
     for (int step = 1; step <= Restores.FORGETTABLE.size(); step++) {
       assertHolds(
           "ROW FLOW BACK_UP ADD_BILLING ROW EVENT EVENT_WITHOUT_KEY FLOW RESTORE:" + 12 * step);
@@ -66,57 +66,57 @@ class SimulationTest {
   }
 
   @Test
-  void aSeedTellsTheSameStoryTwice() {
+  void runningTheSameSeedTwiceProducesTheSameLog() {
     List<Step> steps = Step.ofSeed(5);
 
     assertThat(run(steps).story()).hasToString(run(steps).story().toString());
   }
 
   @Test
-  void reconcilePrintsNoReplayOfAnEventThatHasComeBackUnderAnotherId() {
+  void reconcileSuggestsNoReplayOfAnEventEmittedAgainWithANewIdAfterARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW RECONCILE:20");
   }
 
   @Test
-  void aReplayOfAllDeadLettersLeavesOutSuchAnEvent() {
+  void replayingAllDeadLettersSkipsAnEventEmittedAgainWithANewIdAfterARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW REPLAY_ALL");
   }
 
   @Test
-  void aReplayOfAllDeadLettersRepeatsNoCallWhoseNewKeyARestoreHasLost() {
+  void replayingAllDeadLettersDoesNotRepeatACallWhoseNewIdempotencyKeyWasLostInARestore() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
   }
 
   @Test
-  void inboxRestoreFindsTheEventsOfAHandlerInTheConsumersOwnDatabase() {
+  void inboxRestoreFindsFollowUpEventsInTheConsumersOwnDatabase() {
     assertHolds("TWO_DATABASES CRASH_AFTER_REQUEST:285 EVENT FLOW BACK_UP FLOW RESTORE");
   }
 
   @Test
-  void reconcileFindsWhatAConsumerLacksThatWasResumedWithoutItsEvents() {
+  void reconcileFindsTheLostEventsOfAConsumerThatWasResumedTooEarlyAfterARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT FLOW RESTORE:82");
     assertHolds("TWO_DATABASES REFUSED_ORDER BACK_UP ADD_LEDGER REFUSED_ORDER RESTORE:217");
   }
 
   @Test
-  void aRefusedHistoryPrintsTheCommandThatRetiresARenamedSource() {
+  void whenARenamedSourceBlocksInboxHistoryTheErrorPrintsACommandThatFixesIt() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   @Test
-  void anErasedEventDoesNotMoveTheStartOfALaterConsumer() {
+  void erasingAnOldEventDoesNotMakeReconcileExpectOldEventsAtANewConsumer() {
     assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
     assertHolds("ROW FLOW ADD_LEDGER ERASE RECONCILE");
   }
 
   @Test
-  void anOldRowOfAQuietTableIsNoDifferenceWhileItsEventWaits() {
+  void reconcileReportsNoDifferenceForALateRowWhoseEventIsStillInPubSub() {
     assertHolds("MINUTES_PASS:2 PRODUCE LATE_ROW MINUTES_PASS:1 PRODUCE PUBLISH RECONCILE:16");
   }
 
   @Test
-  void aCorrectionFromTheCsvFileIsTheOnlyBooking() {
+  void anOrderBookedByHandFromReconcilesCsvFileIsNotBookedAgainByARepublish() {
     Run run = run(Step.parse("LATE_ROW PRODUCE ERASE FLOW RECONCILE REPUBLISH FLOW"));
 
     assertThat(run.violation).as("%s", run).isNull();
@@ -124,43 +124,43 @@ class SimulationTest {
   }
 
   @Test
-  void anErasureDuringAHoldDoesNotHideThatAConsumerIsNew() {
+  void restoreRecognisesAConsumerAddedAfterTheBackupEvenIfAnEventIsErasedDuringTheHold() {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
   @Test
-  void anErasedEventDoesNotKeepANewConsumerFromItsHistory() {
+  void aNewConsumerGetsTheHistoryEvenIfAnEventWasErased() {
     assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
   }
 
   @Test
-  void aHistoryThatIsRepeatedAfterARestoreWaivesNoLaterEvent() {
+  void repeatingInboxHistoryAfterARestoreDoesNotWaiveTheCallsOfNewerEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
   @Test
-  void withTwoDatabasesReconcilePrintsNoIdThatIsAlsoAnEventsKey() {
+  void withTwoDatabasesReconcilePrintsNoDeadLetterIdThatCouldBeMistakenForAnEventKey() {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
   @Test
-  void aChargeWhoseResponseWasLostIsNotRepeatedOnceItsKeyIsForgotten() {
+  void aChargeWhoseResponseWasLostIsNotRepeatedAfterItsIdempotencyKeyExpires() {
     assertHolds("FAIL_AFTER_ACTING EVENT PUBLISH DELIVER:1 DAYS_PASS");
   }
 
   @Test
-  void aConsumerFromAfterTheBackupGetsItsEventsAlthoughNoPodWasRunning() {
+  void aConsumerAddedAfterTheBackupGetsItsEventsEvenIfNoPodRanDuringTheRestore() {
     assertHolds("BACK_UP EVENT_WITHOUT_KEY ADD_LEDGER TWO_DATABASES FLOW RESTORE:718");
     assertHolds("BACK_UP TWO_DATABASES ADD_BILLING REFUSED_ORDER RESTORE:202");
   }
 
   @Test
-  void aReplayByAnOldErrorRepeatsNoCallThatWasMadeUnderANewKey() {
+  void afterARestoreReplayingByErrorTextDoesNotRepeatACallMadeWithANewIdempotencyKey() {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 
   @Test
-  void aCancelledEventNeverComesAndAnEmittedOneIsNotCancelledAfterARestore() {
+  void afterARestoreACancelledEventIsNotAppliedAndAnEmittedEventCannotBeCancelled() {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP CANCEL:1 DAYS_PASS FLOW RESTORE");
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW RESTORE:288 CANCEL");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW RESTORE CANCEL");
@@ -174,18 +174,18 @@ class SimulationTest {
   }
 
   @Test
-  void aChargeIsNotRepeatedAtAnotherAddressOrInAnotherAccount() {
+  void aChargeWithUnknownOutcomeIsNotRepeatedAfterTheProviderUrlOrAccountChanges() {
     assertHolds("OUTAGE");
     assertHolds("OUTAGE:1");
     assertHolds("EVENT FLOW BACK_UP OUTAGE EVENT FLOW RESTORE");
   }
 
   @Test
-  void aChainOfRemindersRepeatsNoMailAndLeavesItsDoubtBehind() {
+  void afterARestoreNoReminderIsSentTwiceAndRemindersMonthsLaterAreNotInDoubt() {
     assertHolds("REMINDERS BACK_UP EVENT FLOW DAYS_PASS FLOW DAYS_PASS FLOW RESTORE");
   }
 
-  /** Returns how often each kind of step and repair had an effect. */
+  /** Simulates the seeds, and returns how often each kind of step and repair changed something. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
     long start = System.nanoTime();

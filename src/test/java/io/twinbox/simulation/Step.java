@@ -6,17 +6,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/**
- * @param choice decides whatever the kind leaves open, such as which consumer
- */
+/** One simulation step. {@code choice} selects its details, such as which consumer it affects. */
 record Step(Kind kind, int choice) {
 
   private static final int STEPS = 40;
 
-  /** Divisible by most numbers of alternatives. */
+  /** The number of possible choices. It has many divisors, so that picking by modulo is even. */
   private static final int CHOICES = 720;
 
-  /** Turns on only some kinds, so that rare combinations come up. */
+  /** Generates a seed's steps from a random subset of kinds, so that rare combinations occur. */
   static List<Step> ofSeed(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Kind> orders = Stream.of(Kind.values()).filter(k -> k.use == Kind.Use.ORDER).toList();
@@ -39,7 +37,8 @@ record Step(Kind kind, int choice) {
       steps.add(backup, new Step(Kind.BACK_UP, 0));
     }
     if (random.nextBoolean()) {
-      // Otherwise most backups are from before the first charge, and leave no recent doubt.
+      // Start with a charged order. Most backups would otherwise precede the first charge, and so
+      // leave no recent calls in doubt.
       steps.addAll(0, parse("EVENT FLOW"));
     }
     return steps;

@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * What has happened in a run, in words, and how often each kind of step or repair had an effect.
- */
+/** A simulation's readable log, with counts of the steps and repairs that changed something. */
 final class Story {
 
   final Map<String, Integer> effects = new TreeMap<>();
@@ -19,7 +17,7 @@ final class Story {
     lines.add(format.formatted(values));
   }
 
-  /** Tells of something that has had an effect. */
+  /** Adds a line to the log, and counts that a step of the given kind has changed something. */
   @FormatMethod
   void tell(Kind kind, String format, Object... values) {
     count(kind);

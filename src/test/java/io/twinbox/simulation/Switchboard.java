@@ -9,7 +9,7 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 
-/** A JDBC driver whose URLs lead wherever the current seed has put the outbox and the inbox. */
+/** A JDBC driver that connects to whichever outbox or inbox database the current seed uses. */
 public final class Switchboard implements Driver {
 
   interface Line {
@@ -18,7 +18,7 @@ public final class Switchboard implements Driver {
 
   private static final Map<String, Line> LINES = new ConcurrentHashMap<>();
 
-  /** Returns the line's URL. */
+  /** Registers a source of connections, and returns its JDBC URL. */
   static String add(String name, Line line) {
     String url = "jdbc:simulation:" + name;
     LINES.put(url, line);

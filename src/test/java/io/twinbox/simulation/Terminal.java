@@ -27,9 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import picocli.CommandLine;
 
-/**
- * Runs Twinbox's real commands in a pod's folder, with the connections that docs/restore.md names.
- */
+/** Runs Twinbox's real commands in a pod's folder, connected as docs/restore.md describes. */
 final class Terminal {
 
   record Result(int exitCode, String out, String err) {
@@ -63,7 +61,7 @@ final class Terminal {
     inboxUrl = Switchboard.add("inbox", () -> machines.inbox.connect(null));
   }
 
-  /** Runs a command as it was printed, which may name another folder, or a SELECT as psql would. */
+  /** Runs a SELECT, or a command line as Twinbox prints it, including environment variables. */
   Result run(Pod where, String command, Instant now) {
     if (command.startsWith("SELECT")) {
       new JdbcTemplate(new DriverManagerDataSource(inboxUrl)).execute(command);
@@ -90,7 +88,7 @@ final class Terminal {
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     long start = System.nanoTime();
-    // Commands get the time from Java, too.
+    // Commands also read Java's clock, so make Instant.now() return the simulated time.
     try (MockedStatic<Instant> unused =
         mockStatic(
             Instant.class,
@@ -112,7 +110,7 @@ final class Terminal {
     }
   }
 
-  /** A command that waits for time to pass would otherwise hang the run. */
+  /** Returns the simulated time, but fails a command that waits two minutes for it to advance. */
   private static Instant unlessStuck(Instant now, long start) {
     if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(2)) {
       throw new Violation("Endless wait", "a command waits for the clock, which stands still");
@@ -120,7 +118,7 @@ final class Terminal {
     return now;
   }
 
-  /** Making a command line takes longer than most commands. Operations keep no state in theirs. */
+  /** Returns a command parser. Building one is slow, so stateless SQL operations reuse theirs. */
   private CommandLine line(Map<String, String> variables, String command) {
     Path folder = Path.of(variables.remove("twinbox.topic.dir"));
     if (lines.size() > 100) {
@@ -154,7 +152,7 @@ final class Terminal {
     return TopicSettings.read(shell.folder, settings);
   }
 
-  /** The topic's pod stands in for the process that the command backfill starts. */
+  /** Runs a backfill in the topic's pod, instead of starting a new process for it. */
   private void backfill(String[] arguments) {
     Pod pod = machines.orders;
     Map<String, Object> before = Map.copyOf(pod.settings);

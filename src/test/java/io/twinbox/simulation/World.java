@@ -15,12 +15,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.jdbc.core.RowCallbackHandler;
 
-/**
- * The shop, its consumers and its services during one run, and what happens without an operator.
- */
+/** The simulated shop with its consumers and services, and all actions that need no operator. */
 final class World {
 
-  /** A few days before a billing period ends. */
+  /** The simulation's start time, a few days before the end of a billing period. */
   static final Instant START = Instant.parse("2026-03-27T09:00:00Z");
 
   final Machines machines;
@@ -29,10 +27,10 @@ final class World {
   final Broker broker = new Broker(this);
   final Model model = new Model(this::count);
 
-  /** No row may arrive that is dated earlier. See the limits in docs/guarantees.md. */
+  /** The earliest timestamp that a new BigQuery row may have (see docs/guarantees.md). */
   Instant earliestRow = START.minus(Duration.ofHours(5));
 
-  /** A query is slow, so {@link #flow} runs it only when it may find something. */
+  /** Whether there may be unread rows. produce is slow, so {@link #flow} runs it only if so. */
   boolean produceIsDue;
 
   private final Map<String, Integer> rows = new HashMap<>();
@@ -86,13 +84,13 @@ final class World {
     return now;
   }
 
-  /** Precedes each action, so that no two have the same time. */
+  /** Advances the clock by 1 ms before an action, so that no two actions have the same time. */
   void tick() {
     now = now.plusMillis(1);
     machines.databases().forEach(database -> database.setClock(now));
   }
 
-  /** A consumer that leaves messages in Pub/Sub all this time is down. */
+  /** Advances the clock. A consumer with a backlog counts as down, and so writes no heartbeat. */
   void pass(Duration time) {
     now = now.plus(time);
     tick();
@@ -105,7 +103,7 @@ final class World {
     return machines.consumers.stream().filter(pod -> pod.name.equals(name)).findAny().orElseThrow();
   }
 
-  /** Returns the new order's number. */
+  /** Places an order, and returns its number. */
   int place(Origin origin, Instant at, int choice) {
     String orderingKey = choice % 3 == 0 ? null : "customer-" + choice % 3;
     Order order = new Order(model.orders.size() + 1, origin, at, orderingKey);
@@ -164,7 +162,7 @@ final class World {
     return Integer.parseInt(payload.replaceFirst("(?s).*\"order\": ?(\\d+).*", "$1"));
   }
 
-  /** Returns the orders of a consumer's stored messages by their keys. */
+  /** Returns the order numbers of a consumer's stored messages, by message key. */
   Map<String, Integer> stored(Pod consumer, String condition) {
     return orders(
         machines.inbox,
@@ -173,7 +171,7 @@ final class World {
             .formatted(consumer.name, condition));
   }
 
-  /** Returns the orders in the outbox by their events' ids. */
+  /** Returns the order numbers of the events in the outbox, by event id. */
   Map<String, Integer> inOutbox(String condition) {
     return orders(
         machines.outbox, "id", "pubsub_outbox WHERE topic_name = 'orders' AND " + condition);
@@ -193,7 +191,7 @@ final class World {
     return orders;
   }
 
-  /** Returns whether the run has succeeded. */
+  /** Runs produce, and returns whether it succeeded. */
   boolean produce() {
     tick();
     boolean succeeded = machines.orders.produce("produce");
@@ -209,7 +207,7 @@ final class World {
     dispatcher.dispatch();
   }
 
-  /** Returns whether a message was acknowledged. */
+  /** Delivers one message from the consumer's backlog, and returns whether it was acknowledged. */
   boolean deliver(Pod consumer, int choice) {
     List<PubsubMessage> messages = broker.deliverable(consumer);
     if (messages.isEmpty()) {
@@ -250,7 +248,7 @@ final class World {
     }
   }
 
-  /** Makes a pod crash in its next work that gets as far. */
+  /** Makes a pod crash at its next commit, or after the given number of SQL statements. */
   void armCrash(Pod pod, Kind kind, int statements) {
     AtomicInteger left = new AtomicInteger(statements);
     pod.wire =
@@ -268,7 +266,7 @@ final class World {
         };
   }
 
-  /** Returns whether a reminder was scheduled. */
+  /** Advances the clock until the next reminder is due. Returns false if none is scheduled. */
   boolean passUntilNextReminder() {
     Timestamp due =
         machines.inbox.jdbc.queryForObject(

@@ -5,9 +5,9 @@ import java.io.File;
 import org.junit.jupiter.api.extension.Extension;
 
 /**
- * Keeps the files of PostgreSQL in memory if there is room, because tests create and drop hundreds
- * of databases. A killed server recovers from these files as it would from a disk. JUnit finds this
- * class by itself, so benchmarks still use the disk.
+ * Keeps PostgreSQL's files in memory if there is room, because tests create and drop hundreds of
+ * databases. A killed server recovers from these files as it would from a disk. Only JUnit loads
+ * this extension, so benchmarks still use the disk.
  */
 public final class DatabasesInMemory implements Extension {
 

@@ -6,12 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The tables of docs/guarantees.md. */
+/** Reads the guarantees and their tests from the tables in docs/guarantees.md. */
 public final class Guarantees {
 
-  /**
-   * @param tests each as {@code Class.method}
-   */
+  /** A guarantee and the tests that prove it, each written as {@code Class.method}. */
   public record Row(String text, List<String> tests) {}
 
   private static final Pattern TEST = Pattern.compile("`(\\w+\\.\\w+)`");

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * In CI, fails the test of a guarantee if an assumption would skip it, as when a program is
- * missing. JUnit finds this class by itself.
+ * In CI, fails a test that docs/guarantees.md lists if an assumption would skip it, for example
+ * because a program is missing. JUnit registers this extension automatically.
  */
 public final class GuaranteesAreNotSkipped implements AfterEachCallback, AfterAllCallback {
 

@@ -12,7 +12,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
-/** Reuses sessions for statements that a test repeats. A new one costs PostgreSQL about 10 ms. */
+/** Reuses database sessions for a test's repeated queries, as opening one takes about 10 ms. */
 final class KeptSessions {
 
   private final Map<JdbcTemplate, Deque<Connection>> idle = new ConcurrentHashMap<>();
@@ -32,7 +32,7 @@ final class KeptSessions {
     }
   }
 
-  /** The test may have ended the session. */
+  /** Checks a session before it is reused, because the test may have terminated it. */
   private static boolean isAlive(Connection session) {
     try {
       return session.isValid(0);

@@ -3,7 +3,7 @@ package io.twinbox.testing;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
 
-/** Lets tests run the recipes of the docs. */
+/** Extracts code blocks from the docs, so that tests can run them. */
 public final class Manual {
 
   private Manual() {}

@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import org.awaitility.core.ConditionFactory;
 
-/**
- * How long a test waits before it fails. The limit only ends a hang, so it suits a busy machine.
- */
+/** The timeouts of tests. They only detect hangs, so they are long enough for a busy machine. */
 public final class Patience {
 
   public static final Duration LIMIT = Duration.ofSeconds(Long.getLong("patience", 180));
 
-  /** A JVM starts on one thread, which gets a small share of a busy machine. */
+  /** The longer timeout for a JVM's start, which is single-threaded and slow on a busy machine. */
   public static final Duration FOR_A_START = LIMIT.multipliedBy(4);
 
   private Patience() {}

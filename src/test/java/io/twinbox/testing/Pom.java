@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Reads {@code pom.xml}. */
 public final class Pom {
 
   private Pom() {}

@@ -7,19 +7,19 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.type.classreading.CachingMetadataReaderFactory;
 import org.springframework.core.type.classreading.MetadataReader;
 
-/** A context that shares what Spring has read from class files with all others of this JVM. */
+/** A Spring context that starts faster by sharing class metadata with the JVM's other contexts. */
 final class QuickContext extends AnnotationConfigApplicationContext {
 
   private static final Map<Resource, MetadataReader> CLASS_FILES =
       new ConcurrentHashMap<>() {
         @Override
         public void clear() {
-          // Spring does this at the end of each start.
+          // Keep the entries, although Spring clears this cache after each context has started.
         }
       };
 
   QuickContext() {
-    // Spring Boot would register a cache of its own, unless this name is taken.
+    // Register the shared cache under this bean name, so that Spring Boot does not add its own.
     registerBean(
         "org.springframework.boot.autoconfigure.internalCachingMetadataReaderFactory",
         CachingMetadataReaderFactory.class,

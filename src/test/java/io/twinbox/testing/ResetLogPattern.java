@@ -5,8 +5,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.logging.LoggingSystemProperty;
 
 /**
- * Spring Boot keeps the first log pattern that is set, such as that of a local run, for the whole
- * JVM. This lets each class begin without it. JUnit finds this class by itself.
+ * Clears the log pattern before each test class, because Spring Boot keeps the first pattern, such
+ * as a local run's, for the whole JVM. JUnit registers this extension automatically.
  */
 public final class ResetLogPattern implements BeforeAllCallback {
 

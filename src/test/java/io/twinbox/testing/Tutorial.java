@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.mock.env.MockEnvironment;
 
-/** What a tutorial tells its reader to do. A code block's language says what it is. */
+/** Parses a tutorial into steps. The language of each code block determines the kind of step. */
 public final class Tutorial {
 
   public static final String PAGE = TopicFile.read(Path.of("docs/tutorial.md"));
@@ -30,13 +30,13 @@ public final class Tutorial {
   /** A line after {@code $} in a {@code console} block, and the output below it. */
   public record Command(String line, String output) implements Step {}
 
-  /** A {@code text} block: lines that the command run prints by itself. */
+  /** A {@code text} block, with output that {@code twinbox run} is expected to print. */
   public record Printed(String lines) implements Step {}
 
-  /** The words "Press Ctrl-C". */
+  /** A step in which the tutorial tells the reader to "Press Ctrl-C". */
   public record Stop() implements Step {}
 
-  /** Any other block. The sentence before it ends with the file's path. */
+  /** A code block that creates or changes a file, whose path ends the preceding sentence. */
   public record Edit(String path, boolean isNew, boolean isDiff, String text) implements Step {
 
     public void applyTo(Path project) throws IOException {
@@ -61,7 +61,7 @@ public final class Tutorial {
 
   private Tutorial() {}
 
-  /** Follows the steps that change the project's files. */
+  /** Creates the tutorial's project by running only the steps that change files. */
   public static void writeProject(Path project) throws IOException {
     for (Step step : steps()) {
       String line = step instanceof Command command ? command.line() : "";
@@ -95,7 +95,7 @@ public final class Tutorial {
         steps.add(new Stop());
       }
       switch (language) {
-        // The build and the alias, which the tests do in their own way.
+        // Skip sh blocks. They build Twinbox and set an alias, which tests do in their own way.
         case "sh" -> assertThat(steps).as("Steps before %s", code).isEmpty();
         case "console" -> {
           assertThat(code).startsWith("$ ");

@@ -1,4 +1,4 @@
--- Creates a role that cannot log in, unless it exists. The comment tells it from the server's own roles.
+-- Creates a role that cannot log in, unless it exists. A COMMENT ON ROLE marks the role as one that Twinbox may drop later.
 DO $twinbox$
 DECLARE
   name text := %NAME%;
@@ -10,7 +10,7 @@ BEGIN
     END IF;
   END IF;
 EXCEPTION WHEN unique_violation OR duplicate_object THEN
-  -- Another run has just created it.
+  -- A concurrent process has just created the role, so ignore the error.
   NULL;
 END
 $twinbox$

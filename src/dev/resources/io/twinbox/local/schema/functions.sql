@@ -1,6 +1,6 @@
--- What tests need in a throwaway database, after sql/test/functions.sql.
+-- Creates the extra functions that tests need in a throwaway database. Runs after sql/test/functions.sql.
 
--- All rows count, because only business-tables.sql and the test have written any.
+-- Returns all rows of a table, because in a throwaway database only business-tables.sql and the test have written rows.
 CREATE OR REPLACE FUNCTION pg_temp.written_rows(name text)
 RETURNS SETOF json
 LANGUAGE plpgsql

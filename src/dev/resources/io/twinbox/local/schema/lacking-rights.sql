@@ -1,5 +1,5 @@
--- Returns the rights that a role lacks on the objects that an error names, and on the schemas of the search path, which hide their tables.
--- Of two rights that would do, the one that comes later is kept.
+-- Returns the permissions that a role lacks on the objects named in an error, and on the search path's schemas, whose tables are invisible
+-- without USAGE. If either of two permissions would be enough, the caller keeps the one that is listed later.
 WITH words AS (
   SELECT ' ' || regexp_replace(:error, '\W+', ' ', 'g') || ' ' AS text
 ),
@@ -18,7 +18,7 @@ rights (name, object, privilege, is_held, rank) AS (
          rank
   FROM pg_class AS c
   CROSS JOIN unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE']) WITH ORDINALITY AS p (privilege, rank)
-  -- Whoever grants single columns wants to add single columns.
+  -- If the role already has column-level permissions on a table, suggest column-level permissions too.
   LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
                         AND CASE WHEN rank <= 3 THEN has_any_column_privilege(:role, c.oid, privilege) END
   WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND relpersistence <> 't' AND c.oid >= 16384
@@ -29,7 +29,7 @@ rights (name, object, privilege, is_held, rank) AS (
   WHERE oid >= 16384
 )
 SELECT privilege, object,
-       -- Twinbox's own functions that a handler lacks belong to operators or to other processes.
+       -- Flag Twinbox's own functions: if a handler may not execute one, it is meant for operators or other processes.
        privilege = 'EXECUTE' AND position(quote_literal(name) IN :roles_script) > 0 AS is_repair
 FROM rights, words
 WHERE NOT is_held AND strpos(text, ' ' || btrim(regexp_replace(name, '\W+', ' ', 'g')) || ' ') > 0

@@ -1,4 +1,4 @@
--- Returns the statements that drop what this run has left on the server, and what runs that were killed have left.
+-- Returns the statements that drop the throwaway databases and roles of this process, and of earlier processes that were killed.
 WITH other_runs AS (
   SELECT application_name AS id
   FROM pg_stat_activity
@@ -14,7 +14,7 @@ SELECT format('DROP ROLE IF EXISTS %I', rolname)
 FROM pg_roles
 WHERE CASE
         WHEN NOT :shared THEN oid >= 16384
-        -- Runs share the roles that dumps name, so the last one drops them.
+        -- Concurrent processes share the roles that were created for schema dumps, so only the last process drops them.
         ELSE shobj_description(oid, 'pg_authid') = 'Twinbox drops this role after its checks, tests and local runs'
              AND (starts_with(rolname, :id) OR NOT EXISTS (TABLE other_runs))
       END

@@ -1,4 +1,4 @@
--- What a team has created in this database. Tables and views are types, too. One that is dropped or truncated loses its entry.
+-- Lists the user-defined objects in this database. pg_type covers tables and views. Dropping or truncating a table changes the list.
 SELECT oid || ' ' || typname FROM pg_type WHERE oid >= 16384
 UNION ALL
 SELECT oid || ' ' || proname FROM pg_proc WHERE oid >= 16384

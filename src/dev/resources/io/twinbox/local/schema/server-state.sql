@@ -1,5 +1,5 @@
--- Returns how many rows this session has written to the catalogs of the whole server, and a hash of what they hold that is not thrown away.
--- A statement that changes both has changed the server. Either alone is a change to this database, or one by someone else.
+-- Returns how many rows this session has written to the server-wide catalogs, and a hash of their entries for non-throwaway objects. If
+-- both values change, a statement has changed the server. If only one does, the change is temporary or from another session.
 WITH written AS (
   SELECT relname, pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid) + pg_stat_get_xact_tuples_deleted(oid) AS n
   FROM pg_class

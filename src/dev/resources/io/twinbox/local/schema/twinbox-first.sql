@@ -1,4 +1,4 @@
--- Puts Twinbox's schema first on the database's search path, if the team's statements have not left it there.
+-- Puts Twinbox's schema first on the database's search path again, if the user's SQL scripts have changed the path.
 DO $twinbox$
 DECLARE
   home text := %NAME%;
