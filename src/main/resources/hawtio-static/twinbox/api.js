@@ -14,17 +14,17 @@ import { React, jolokiaService } from './lib.js';
 const NO_ANSWER = { title: 'Twinbox does not answer', text: 'It or its database is busy or has stopped, or your login has expired.' };
 const LOGGED_OUT = { title: 'Your login has expired', text: 'Reload the page to log in again.' };
 
-/** A view waits this many times as long as its statement took, so that an open tab costs little however much is stored. */
+/** The pause between polls is this multiple of the last query's duration, so that an open tab puts little load on a large database. */
 const PAUSE_FACTOR = 50;
 
-/** One slow response must not freeze a view for minutes. */
+/** Caps the pause between polls, so that one slow response does not freeze a view for minutes. */
 const MAX_PAUSE_MILLIS = 60_000;
 
-/** `processes` are those of the topic: one, except in a local run. `changes` counts the commits, so that views read again. */
+/** The views share the topic's `processes` (several only in a local run) and `changes`, a count of commits that makes them reload. */
 export const Console = React.createContext(
   /** @type {{processes: Process[], changes: number, changed(): void, open(repair: Repair): void}} */ ({}));
 
-/** @returns {Promise<Process[]>} those in this JVM that run maintain */
+/** @returns {Promise<Process[]>} a description of each Twinbox instance in this JVM that serves a console */
 export async function describe() {
   const mbeans = await jolokiaService.search('io.twinbox:type=Console,*');
   return Promise.all(mbeans.sort((a, b) => a.length - b.length)
@@ -50,8 +50,8 @@ export function run(processes, operation, values, { consumer = '', commit = fals
 
 /**
  * @param {Promise<string>} response
- * @param {string} operation what was asked
- * @param {string} unsure what to add if it is not known whether that happened
+ * @param {string} operation the operation's name, for the title of an error
+ * @param {string} unsure the text to append to an error if the operation's outcome is unknown
  * @returns {Promise<Answer>}
  */
 async function read(response, operation, unsure = '') {
@@ -71,15 +71,15 @@ async function read(response, operation, unsure = '') {
 export const useRows = (operation, values = {}, seconds = 5) =>
   usePolling(JSON.stringify([operation, values]), (processes) => run(processes, operation, values), seconds);
 
-/** A row for each other topic of the database, with the `facts` of its overview. */
+/** Polls the overview of every other topic in the database, and returns one row for each topic. */
 export const useOtherTopics = () =>
   usePolling('other topics', ([{ mbean }]) => read(jolokiaService.execute(mbean, 'otherTopics', []), 'Reading the other topics'), 5);
 
 /**
- * Asks again and again while the tab is visible. After a problem, the last rows stay.
- * @param {string} question identifies what is asked
+ * Polls while the browser tab is visible. After an error, it keeps the rows of the last successful response.
+ * @param {string} question a key for the request; polling restarts when the key changes
  * @param {(processes: Process[]) => Promise<Answer>} ask
- * @param {number} seconds the shortest pause
+ * @param {number} seconds the minimum pause between polls
  * @returns {Answer}
  */
 function usePolling(question, ask, seconds) {
@@ -94,13 +94,13 @@ function usePolling(question, ask, seconds) {
       let pause = 1000;
       if (!document.hidden) {
         const start = performance.now();
-        // Old rows must not look current while a request hangs.
+        // Show an error if the request hangs for 15 seconds, so that old rows do not look current.
         const overdue = window.setTimeout(show, 15_000, { problem: NO_ANSWER });
         const next = await ask(processes);
         window.clearTimeout(overdue);
         if (!wanted) return;
         show(next);
-        // The first pause is short, because the browser is busy while it loads the page.
+        // Slow responses lengthen the pause between polls, except for the first response, which is slow because the page is loading.
         pause = Math.max(seconds * 1000, next.result && timer ? Math.min(PAUSE_FACTOR * (performance.now() - start), MAX_PAUSE_MILLIS) : 0);
       }
       timer = window.setTimeout(poll, pause);

@@ -1,4 +1,4 @@
-// The rows of per-minute: bars for what was published, and a line for each consumer.
+// The chart of events per minute: bars show published events, and one line for each consumer shows applied messages.
 import { h } from './lib.js';
 import { number } from './parts.js';
 

@@ -1,4 +1,4 @@
-// What has become of an event, or of those that share an ordering key or the beginning of their event keys.
+// The Events view, which finds events by id, ordering key or event key prefix, and shows how far each has been processed.
 import { Console, run, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
 import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, storedId, utc } from './parts.js';
@@ -37,11 +37,11 @@ function Found({ wanted }) {
       + 'Upper and lower case must match. If the payload has been deleted, or the event is from 0.8.0 or earlier, enter its whole event key.')));
 }
 
-/** @param {{rows: Row[]}} props one for each consumer */
+/** @param {{rows: Row[]}} props `rows` has the event's state at each consumer */
 function Event({ rows }) {
   const { processes } = React.useContext(Console);
   const [{ event, name, type, topic, ordering_key: orderingKey }] = rows;
-  // Repairs and payloads need a process of the event's own topic.
+  // Offer repairs and the payload only for events of this console's topic, because both need a process of the event's topic.
   const isHere = [topic, ''].includes(processes[0].topic);
   const [look, setLook] = React.useState(/** @type {Answer | undefined} */ (undefined));
   const stored = rows.find((row) => row.stored_id)?.stored_id;

@@ -1,4 +1,4 @@
-// Failures grouped by error, and the messages of one group.
+// The Failures view, which lists failures grouped by error, and the messages of a selected group.
 import { Console, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
 import { ago, empty, errorText, eventLink, leftOut, link, loaded, number, plural, rowsTable, stateLabel, storedId, utc } from './parts.js';
@@ -41,7 +41,7 @@ function Group({ id, failures }) {
   const [ticked, setTicked] = React.useState(/** @type {string[]} */ ([]));
   const { changes } = React.useContext(Console);
   React.useEffect(() => setTicked([]), [changes]);
-  // Until a commit, what has left the group stays ticked, so that a repair of some never turns into one of all.
+  // Keep a message selected until a commit, even if it leaves the group. An empty selection would make a repair act on the whole group.
   const tick = (/** @type {Row} */ row) => setTicked(ticked.includes(row.id) ? ticked.filter((other) => other !== row.id) : [...ticked, row.id]);
   const rows = members.result?.rows ?? [];
   const chosen = ticked.filter((one) => rows.some((row) => row.id === one));

@@ -1,4 +1,4 @@
-// Any operation as a form: a dry run first, then a reason and the commit, then the outcome.
+// The form that runs an operation. It shows a dry run, asks for a reason, commits, and then shows the outcome.
 import { Console, run, useRows } from './api.js';
 import { React, h, ui } from './lib.js';
 import { leftOut, loaded, number, problemAlert, rowsTable, stateLabel, storedId, viewOnly } from './parts.js';
@@ -14,7 +14,7 @@ function input({ name, description, defaultValue }, value, set, autoFocus) {
   const isRequired = defaultValue === null;
   const props = { id, value, isRequired, autoFocus, required: isRequired, placeholder: defaultValue ?? '', 'aria-describedby': `${id}-help` };
   return h(ui.FormGroup, { key: name, fieldId: id, isRequired, label: name[0].toUpperCase() + name.slice(1).replaceAll('_', ' ') },
-    // A text field would join the lines of what is pasted.
+    // Use a text area for ids and responses, because a single-line input would join pasted lines.
     name === 'ids' || name === 'answer'
       ? h(ui.TextArea, { ...props, rows: 2, resizeOrientation: 'vertical', onChange: (_, text) => set(text) })
       : h(ui.TextInput, { ...props, onChange: (_, text) => set(text) }),
@@ -49,7 +49,7 @@ const rows = (result) => (result.rows.length ? rowsTable('Result', result.rows) 
 
 /**
  * @param {{operation: Operation, consumer: string, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void, done?: () => void}} props
- *   The optional ones are a dialog's. What is `given` is not asked for, and a `brief` one shows no rows.
+ *   Only dialogs pass the optional props. `given` presets fields and hides their inputs, and `brief` hides the result's rows.
  */
 export function OperationForm({ operation, consumer, given = {}, danger, brief, action, close, done }) {
   const { processes, changed } = React.useContext(Console);
@@ -75,10 +75,11 @@ export function OperationForm({ operation, consumer, given = {}, danger, brief, 
     if (startsAtOnce) dryRun();
   }, []);
 
-  // An edit takes the dry run away, and with it the commit.
+  // Editing a field discards the dry run's result, which hides the commit button until the next dry run.
   const { result, problem, committed } = answer.values === values ? answer : /** @type {typeof answer} */ ({});
   function commit() {
-    // Exactly what the dry run has shown, even if more has failed since. The audit of inbox-assign-key has keys among its ids.
+    // Commit only the ids that the dry run showed, even if more messages have failed since. The exception is inbox-assign-key, whose audit
+    // record mixes message keys with the ids.
     /** @type {Values} */
     const same = result?.repair && operation.name !== 'inbox-assign-key' ? { [idsField(operation.name)]: spelled(operation.name, result.repair.ids) } : {};
     send({ ...values, ...same, ...(reasonField && { reason }) }, true);

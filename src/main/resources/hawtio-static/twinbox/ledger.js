@@ -1,4 +1,4 @@
-// Does the ledger balance, and which changed rows were not sent?
+// The overview's cards that show whether each ledger balances, and which changed rows were not emitted.
 import { useRows } from './api.js';
 import { React, h, ui } from './lib.js';
 import { ago, errorText, eventLink, link, loaded, number, plural, rowsTable, stateLabel } from './parts.js';
@@ -17,23 +17,23 @@ const TITLES = {
   'not compared yet': 'has not been compared yet',
 };
 
-/** @param {string} time as PostgreSQL prints it */
+/** @param {string} time a timestamp in PostgreSQL's text format */
 const minute = (time) => time.slice(0, 16).replace(' 00:00', '');
 
 /** @param {string | null} text */
 const fraction = (text) => (text?.split('.')[1] ?? '').replace(/(?<=..)0+$/, '');
 
 /**
- * Amounts stay text, because a JavaScript number would lose digits.
+ * Formats an amount as a string without parsing it, because a JavaScript number would lose digits.
  * @type {(text: string, decimals: number) => string}
  */
 const amount = (text, decimals) => text.split('.')[0].replace(/\B(?=(\d{3})+$)/g, ',').replace('-', '−')
   + (decimals ? `.${fraction(text).padEnd(decimals, '0')}` : '');
 
-/** @type {(row: Row) => string} the side that says how it should be */
+/** @type {(row: Row) => string} returns the name of the column that holds the expected amount */
 const source = (row) => ('expected' in row ? 'expected' : 'bigquery');
 
-/** @type {(row: Row, side: string, all: Row[]) => string} with the decimals that all amounts of its column need */
+/** @type {(row: Row, side: string, all: Row[]) => string} formats an amount with the most decimals that its column has */
 const aligned = (row, side, all) => amount(row[side], Math.max(
   ...all.filter(({ column }) => column === row.column).flatMap((other) => [fraction(other[source(other)]).length, fraction(other.postgres).length])));
 
@@ -95,9 +95,9 @@ function whyNone({ state, later_at: at, later_result: result, later_reason: reas
   return state === 'not compared yet' && (nightly ? 'The first nightly run is still to come.' : 'Run the command reconcile to compare its amounts.');
 }
 
-/** @param {{facts: Row[]}} props the overview's for the step reconcile */
+/** @param {{facts: Row[]}} props `facts` are the rows of the overview query whose step is `reconcile` */
 export function Ledgers({ facts }) {
-  // A folder without totals has no name here, and gets a card only if its nightly run needs a person.
+  // A row without a name is a consumer without totals queries. Show it only if its reconcile run is overdue or had no result.
   return loaded(useRows('reconcile-status'), ({ rows }) => rows.filter((pair) => pair.name || pair.later_at || pair.state === 'overdue').map((pair) => {
     const name = [pair.consumer, pair.name].filter(Boolean).join('/');
     const note = whyNone(pair);

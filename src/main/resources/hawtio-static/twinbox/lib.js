@@ -21,7 +21,7 @@ export const [React, router, ui, table, { hawtio, jolokiaService }] = await Prom
 ]);
 
 /**
- * Creates an element. Its children stay text, whatever they contain.
+ * Creates a React element. String children are rendered as text, never as HTML.
  * @type {<P extends object>(type: string | import('react').ComponentType<P>,
  *   props?: (Partial<NoInfer<P>> & Record<string, unknown>) | null, ...children: import('react').ReactNode[]) => import('react').ReactElement}
  */

@@ -1,10 +1,10 @@
-// Every operation, the topic's own included, and the audit trail.
+// The Operations view, which lists built-in and user-defined operations, and the Audit trail view.
 import { Console, operationsOf, useRows } from './api.js';
 import { OperationForm, Outcome } from './form.js';
 import { React, h, router, ui } from './lib.js';
 import { empty, leftOut, link, loaded, number, rowsTable, utc } from './parts.js';
 
-/** @param {{consumers: string[]}} props those of the topic */
+/** @param {{consumers: string[]}} props `consumers` are the names of the topic's consumers */
 export function Operations({ consumers }) {
   const { processes } = React.useContext(Console);
   const operations = operationsOf(processes);

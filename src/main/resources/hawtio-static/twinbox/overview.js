@@ -1,4 +1,4 @@
-// Is everything flowing?
+// The Overview view, which shows the health and backlog of each step from the source to the consumers.
 import { Console, useRows } from './api.js';
 import { Chart } from './chart.js';
 import { ChangedRows, Ledgers } from './ledger.js';
@@ -103,8 +103,8 @@ function headline(facts) {
 }
 
 /**
- * The first line, which covers every topic in the database.
- * @param {Row[]} facts of this topic
+ * Renders the banner that summarises the health of all topics in the database.
+ * @param {Row[]} facts the overview rows of the selected topic
  * @param {Answer} others
  * @param {string[]} served the topics that this console can show
  */

@@ -1,4 +1,4 @@
-// The page Twinbox in Hawtio.
+// Registers Twinbox's console as a page in Hawtio, and renders its navigation.
 import { Console, describe, useOtherTopics, useRows } from './api.js';
 import { Events } from './events.js';
 import { Failures } from './failures.js';
@@ -29,19 +29,19 @@ function Page() {
   const { topic } = all.find((process) => process.topic === chosen) ?? all[0];
   React.useEffect(() => {
     sessionStorage.setItem('twinbox.topic', topic);
-    // Links leave the topic out, but an address that is shared needs it.
+    // Internal links omit the topic, so add it to the URL. A URL that the user shares then opens the same topic.
     if (query.get('topic') !== topic && all.some((process) => process.topic !== topic)) {
       setQuery({ ...Object.fromEntries(query), topic }, { replace: true });
     }
   }, [topic, query]);
   React.useEffect(() => {
-    // The link or button that had the focus is gone.
+    // If the focused link or button has been removed, move the keyboard focus to the view.
     if (document.activeElement === document.body) document.getElementById('twinbox-view')?.focus({ preventScroll: true });
   }, [query, repair]);
   const processes = all.filter((process) => process.topic === topic);
   return h(Console.Provider, { value: { processes, changes, changed: () => setChanges((count) => count + 1), open } },
     h(Views, { key: topic, topic, choose: (name) => setQuery({ topic: name, ...(query.has('for') && { for: String(query.get('for')) }) }) }),
-    // Outside the views, because a repair takes its group away.
+    // Render the dialog outside the views, so that it stays open when the repaired group of failures disappears.
     repair && h(RepairDialog, { repair, close: () => open(undefined) }));
 }
 

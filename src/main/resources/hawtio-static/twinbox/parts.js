@@ -1,4 +1,4 @@
-// What several views show.
+// Components and formatting functions that several views share.
 import { React, h, router, table, ui } from './lib.js';
 
 /** @import {ReactNode} from 'react' */
@@ -12,7 +12,7 @@ export const number = (value) => value.toLocaleString('en');
 /** @type {(count: number, noun: string) => string} */
 export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** @param {string} time as PostgreSQL prints it */
+/** @param {string} time a timestamp in PostgreSQL's text format */
 export const utc = (time) => time.replace(TIME, '$1 UTC');
 
 /** @param {string} time */
@@ -31,7 +31,7 @@ export const ago = (time) => time && h('time', { title: utc(time) }, `${age(time
 export const link = (view, query, ...text) => h(router.Link, { to: `/twinbox/${view}?${new URLSearchParams(query)}` }, ...text);
 
 /**
- * The id of a stored message as operations take it. A bare number could also be a key.
+ * Prefixes a stored message's id with `stored:`, because an operation could mistake a bare number for a message key.
  * @param {string | number} id
  */
 export const storedId = (id) => `stored:${id}`;
@@ -52,7 +52,7 @@ export const stateLabel = (state, text = state) => h(ui.Label, { status: STATUS.
 export const empty = (title, text, status) =>
   h(ui.EmptyState, { titleText: title, headingLevel: 'h2', status }, h(ui.EmptyStateBody, null, text));
 
-/** Stands where a viewer would find a button. */
+/** Renders the notice that a read-only user sees in place of a button. */
 export const viewOnly = () => h(ui.Alert, { variant: 'info', isInline: true, isPlain: true, title: 'You may only look. Ask an operator to do this.' });
 
 /** @type {(problem?: Problem, more?: ReactNode) => ReactNode} */
@@ -60,7 +60,7 @@ export const problemAlert = (problem, more) =>
   problem && h(ui.Alert, { variant: 'danger', isInline: true, isLiveRegion: true, title: problem.title }, problem.text, more);
 
 /**
- * A spinner until there is an answer. Rows from before a problem are dimmed.
+ * Renders a spinner until the response arrives, and then the result. After an error, the previous rows are shown dimmed.
  * @type {(answer: Answer, show: (result: Result) => ReactNode) => ReactNode}
  */
 export const loaded = ({ result, problem, at }, show) => h(React.Fragment, null,
@@ -83,7 +83,7 @@ function cell(value) {
  * @typedef {(row: Row) => ReactNode} Cell
  * @param {string} label
  * @param {Row[]} rows
- * @param {Record<string, Cell>} [columns] by their heading; without them, all. Those that are empty in every row are left out
+ * @param {Record<string, Cell>} [columns] cell renderers by heading (default: one for each field). Empty columns are hidden
  */
 export function rowsTable(label, rows, columns) {
   /** @type {[string, Cell][]} */

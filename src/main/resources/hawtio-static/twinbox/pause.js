@@ -1,9 +1,9 @@
-// The button that pauses or resumes a step, and its dialog.
+// The button and dialog that pause or resume a topic's query, its publishing or a consumer.
 import { Console, operationsOf } from './api.js';
 import { OperationForm } from './form.js';
 import { React, h, ui } from './lib.js';
 
-/** @param {{part: string, name: string, paused: boolean}} props `name` is the consumer, or the topic */
+/** @param {{part: string, name: string, paused: boolean}} props `name` names the consumer or topic to pause */
 export function PauseButton({ part, name, paused }) {
   const [verb, setVerb] = React.useState('');
   const { processes } = React.useContext(Console);

@@ -1,4 +1,4 @@
-// Hawtio loads a plugin as a container of Module Federation. This one is written by hand, so the page needs no build step.
+// Hawtio loads plugins as Module Federation containers. This file implements that interface directly, so the console needs no build step.
 Object.assign(window, {
   twinbox: {
     shared: {},

@@ -7,7 +7,8 @@ import { number, plural, viewOnly } from './parts.js';
 /** @import {Repair, Row} from './api.js' */
 
 /**
- * `single` repairs need a look at the service for each message, so they take one at a time. Calls at most once can be settled as a group.
+ * The button labels of the repairs. A repair with a `single` label takes one message at a time, because the operator must look up
+ * each call at the external service. At-most-once calls are the exception, and can be settled as a group.
  * @type {Record<string, {verb: string, single?: string, danger?: boolean}>}
  */
 const REPAIRS = {
@@ -26,7 +27,8 @@ const REPAIRS = {
 const noun = (operation) => (operation.startsWith('outbox') ? 'event' : 'message');
 
 /**
- * @param {{failure: Row, consumer: string, chosen: string[], all?: Row}} props `all` is the group, unless some of it are chosen
+ * @param {{failure: Row, consumer: string, chosen: string[], all?: Row}} props
+ *   `all` is the whole group of failures to repair. It is undefined if the user has selected individual messages.
  */
 export function RepairButtons({ failure, consumer, chosen, all }) {
   const { open, processes } = React.useContext(Console);
@@ -35,7 +37,7 @@ export function RepairButtons({ failure, consumer, chosen, all }) {
   const operations = failure.repairs?.split(', ') ?? [];
   const count = all ? all.count : chosen.length;
   const asGroup = Boolean(failure.at_most_once) && (Boolean(all) || count > 1);
-  // The service of such a call knows no idempotency keys.
+  // Hide the idempotency key of an at-most-once call, because its external service does not support such keys.
   const idempotencyKey = failure.at_most_once ? undefined : failure.idempotency_key;
   return h('div', { className: 'twinbox-row' },
     operations.map((operation, i) => {

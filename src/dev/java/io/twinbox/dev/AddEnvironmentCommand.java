@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Starts from the templates, so that none of production's values is copied by accident. */
+/** Creates an environment from the templates, so that no production value is copied by accident. */
 @Command(
     name = "add-environment",
     description = "Adds a second deployment of a project, such as staging.")
@@ -56,7 +56,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    // SharedFiles would take deploy-twinbox for the first one.
+    // The name twinbox is reserved, because deploy-twinbox would count as the first environment.
     if (!name.matches("(?!twinbox$)[a-z]([a-z0-9-]{0,19}[a-z0-9])?")) {
       throw new IllegalArgumentException(
           "`%s` cannot be a name. Use up to 21 lower-case letters, digits and hyphens, such as staging."
@@ -122,7 +122,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
             .replace("k8s/environment\n", "k8s/environment\n" + folders)
             .replace(" twinbox/k8s/", " ../" + first + "/twinbox/k8s/")
             .replace("namespace: twinbox", "namespace: " + namespace());
-    // The copy of cluster.tf has the same registry_location.
+    // The new environment copies cluster.tf, so its image must use the same registry location.
     Matcher registry = REGISTRY.matcher(firstOverlay());
     if (registry.find() && Files.exists(first.dir().resolve("cluster.tf"))) {
       overlay = REGISTRY.matcher(overlay).replaceFirst(registry.group());
@@ -131,20 +131,23 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     return tag.find() ? overlay.replaceFirst("newTag: .*", tag.group()) : overlay;
   }
 
-  /** Applied to the wrong cluster, it then replaces nothing, and finds none of its Secrets. */
+  /** Returns a distinct namespace, so that deploying to the wrong cluster replaces nothing. */
   private String namespace() {
     Matcher namespace = Pattern.compile("(?m)^namespace: *['\"]?([\\w-]+)").matcher(firstOverlay());
     return (namespace.find() ? namespace.group(1) : "twinbox") + "-" + name;
   }
 
-  /** An empty variable hides the value in topic.properties, so the process does not start. */
+  /**
+   * Returns a settings.properties in which every variable is empty. An empty variable overrides
+   * topic.properties, so no process starts until the user has filled in the file.
+   */
   private String settings() {
     List<Destination> destinations =
         first.folders().stream().flatMap(folder -> Destination.in(folder).stream()).toList();
     Set<String> variables = new TreeSet<>(first.variables().keySet());
     destinations.forEach(destination -> variables.add(destination.variable()));
     if (destinations.stream().noneMatch(used -> used.setting().equals(Edition.PROVIDER))) {
-      // For the first consumer that gets a call.
+      // List PROVIDER_URL even though it is unused, because a consumer may get a call later.
       variables.add(SettingNames.variable(Edition.PROVIDER));
     }
     String fromTerraform = template("environment.properties");
@@ -155,7 +158,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
             .collect(Collectors.joining());
   }
 
-  /** Only the module's inputs are copied, without other projects' datasets and topics. */
+  /** Builds main.tf from the first environment's module inputs, without its Google project ids. */
   private String terraform(String module) {
     String own =
         module
@@ -172,7 +175,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     return MODULE.matcher(template("main.tf")).replaceFirst(Matcher.quoteReplacement(own));
   }
 
-  /** Without entries, the file changes none of the manifests. */
+  /** Adds an empty settings.properties to the first environment. No rendered manifest changes. */
   private void giveSettingsToFirst() throws IOException {
     Path settings = first.dir().resolve(Environment.SETTINGS);
     if (!Files.exists(settings)) {

@@ -63,7 +63,7 @@ final class EmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws SQLException {
     if (Selector.options(environment) != null) {
-      // The only argument is then the payload.
+      // An option has named the topic, so the only positional argument is the payload.
       payload = payload == null ? topic : null;
       topic = environment.getRequiredProperty("topic.name");
     }

@@ -51,7 +51,7 @@ final class GrantCommand implements Callable<Integer> {
   @Override
   public Integer call() throws SQLException {
     Environment environment = environment();
-    // In the order of run.
+    // Process the deployed folders in the same order as the command `run` does.
     List<Path> deployed = environment.folders().stream().map(Folders::real).toList();
     List<Path> folders =
         Folders.in(List.of(Folders.above(environment.dir()))).stream()
@@ -75,7 +75,8 @@ final class GrantCommand implements Callable<Integer> {
       admin.grantRoles(processes);
       processes.forEach((user, process) -> done.add(user + " has the rights of " + process));
       if (service != null) {
-        // It owns Twinbox's tables. business-grants.sql may grant to the roles.
+        // The Cloud Run service owns Twinbox's tables, but it still needs the process roles,
+        // because business-grants.sql may grant permissions to those roles.
         List.of("migrate", "consume", "maintain", "reconcile")
             .forEach(process -> admin.grantRoles(Map.of(service, process)));
         done.add(service + " has the rights of the service on Cloud Run");
@@ -114,7 +115,7 @@ final class GrantCommand implements Callable<Integer> {
             .orElse(new Environment(Path.of("deploy")));
   }
 
-  /** Rights on tables in another database of the server would help nobody. */
+  /** Fails unless the URL names the database that the pods use. Grants elsewhere are useless. */
   private static void requireDatabase(Environment environment, String database) {
     String ofPods = environment.variables().getOrDefault("SPRING_DATASOURCE_URL", "");
     String name = ofPods.replaceAll("\\?.*", "").replaceFirst(".*/", "");

@@ -8,8 +8,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Turns off Java's optimising compiler, which takes a third of the processor time of a command that
- * ends before it pays off. A jar cannot set -XX:TieredStopAtLevel for itself.
+ * Turns off the JVM's C2 compiler, which uses a third of a short command's CPU time without
+ * speeding it up. This is done at run time, because a jar cannot set -XX:TieredStopAtLevel.
  */
 final class QuickCompiler {
 
@@ -30,7 +30,7 @@ final class QuickCompiler {
         Files.delete(directive);
       }
     } catch (IOException | JMException | RuntimeException e) {
-      // Another JVM is only slower.
+      // Ignore a JVM that rejects the compiler directive. The command only runs slower.
     }
   }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The embedded PostgreSQL has no pg_dump, so this copies the whole database. */
+/** Backs up and restores by copying the database, because the embedded server has no pg_dump. */
 @Command(
     name = "rewind",
     description =
@@ -75,7 +75,7 @@ final class RewindCommand implements Callable<Integer> {
       throw new IllegalArgumentException("This run has no backup yet. Add --save to make one.");
     }
     server.execute("CREATE DATABASE restored TEMPLATE backup");
-    // A copy lacks the database's settings, such as its search path.
+    // CREATE DATABASE does not copy settings such as search_path, so move them to the copy.
     server.execute(
         """
         UPDATE pg_db_role_setting

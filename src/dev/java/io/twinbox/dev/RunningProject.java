@@ -9,9 +9,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import picocli.CommandLine.Option;
 
-/**
- * The database of the command run. Never that of SPRING_DATASOURCE_URL, which may be a real one.
- */
+/** Connects to a local run's database. Ignores SPRING_DATASOURCE_URL, which may be production. */
 final class RunningProject {
 
   @Option(
@@ -23,20 +21,18 @@ final class RunningProject {
     return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
   }
 
-  /**
-   * @throws IllegalArgumentException unless the folder's project has one run
-   */
+  /** Returns the JDBC URL of the project's local run, or throws unless there is exactly one run. */
   static String url(Path folder) {
     return RunRecord.database(RunRecord.folder(), asTyped(folder));
   }
 
-  /** Only the shell knows which link has led here. Several projects may link to this folder. */
+  /** Keeps the symbolic links in $PWD, because several projects may link to the same folder. */
   private static Path asTyped(Path folder) {
     Path typed = Path.of(System.getenv().getOrDefault("PWD", ".")).resolve(folder).normalize();
     return Folders.real(typed).equals(Folders.real(folder)) ? typed : folder;
   }
 
-  /** A variable that is left over from another project must not lead out of this one. */
+  /** Returns the working directory if it is in a project, since TWINBOX_TOPIC_DIR may be stale. */
   private static Path folder() {
     Path here = Path.of(".");
     return Folders.project(asTyped(here)).isPresent()

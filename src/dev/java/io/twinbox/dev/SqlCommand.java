@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** For a machine without psql. */
+/** Runs SQL in the local run's database, so that a developer does not need psql. */
 @Command(name = "sql", description = "Runs SQL in the local run's database.")
 final class SqlCommand implements Callable<Integer> {
 

@@ -21,9 +21,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
 
-/**
- * twinbox-dev.jar: twinbox.jar, with the backends that a project needs on a developer's machine.
- */
+/** The main class of twinbox-dev.jar, which adds local backends and project tools to Twinbox. */
 public final class TwinboxDev implements LocalBackends {
 
   private ThrowawayServer server;
@@ -42,7 +40,7 @@ public final class TwinboxDev implements LocalBackends {
     }
   }
 
-  /** How to run a command of this jar from any folder. */
+  /** Returns the shell command line that runs the named Twinbox command from any folder. */
   static String command(String name) {
     return Shell.anywhere() + " " + name;
   }

@@ -22,14 +22,14 @@ import org.flywaydb.core.Flyway;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The PostgreSQL, Pub/Sub, BigQuery and payment provider of a run, with what its folders need. */
+/** The PostgreSQL, Pub/Sub, BigQuery and payment provider that a local run uses. */
 public final class Backends implements AutoCloseable {
 
   public static final String PROJECT = "local";
 
   private static final double DUPLICATE_RATE = 0.05;
 
-  /** Null if the database is on the team's development server. */
+  /** The embedded PostgreSQL, or null if the run uses the team's development server. */
   public final LocalPostgres postgres;
 
   private final ThrowawayServer server;
@@ -38,12 +38,10 @@ public final class Backends implements AutoCloseable {
   public final LocalPubSub pubSub = LocalPubSub.start();
   public final LocalProvider provider = new LocalProvider(0);
 
-  /** Null if no query runs. */
+  /** The BigQuery stand-in, or null if the local run executes no query. */
   public final LocalBigQuery bigQuery;
 
-  /**
-   * @param devServer its URL, or null for an embedded PostgreSQL at the port
-   */
+  /** Starts the backends. If {@code devServer} is null, an embedded PostgreSQL uses the port. */
   Backends(int port, String devServer, boolean needsBigQuery) {
     bigQuery = needsBigQuery ? LocalBigQuery.start(PROJECT) : null;
     postgres = devServer == null ? LocalPostgres.start(port) : null;
@@ -56,7 +54,6 @@ public final class Backends implements AutoCloseable {
     pubSub.faults().redeliverAcknowledged(DUPLICATE_RATE, 1);
   }
 
-  /** Creates the tables, topics and subscriptions. */
   void prepare(List<Folder> folders, Consumer<String> notes) {
     createTables(folders.stream().map(Folder::dir).toList());
     if (bigQuery != null) {
@@ -74,7 +71,7 @@ public final class Backends implements AutoCloseable {
         .distinct()
         .forEach(topic -> pubSub.createTopic(PROJECT, topic));
     for (Folder folder : folders) {
-      // Without a name, Twinbox says what is missing.
+      // Skip a consumer without a subscription name. Twinbox reports that mistake at startup.
       if (folder.isConsumer() && !folder.subscription().isEmpty()) {
         pubSub.createSubscription(
             Subscription.newBuilder()
@@ -86,7 +83,7 @@ public final class Backends implements AutoCloseable {
     }
   }
 
-  /** Returns the address of a run's BigQuery, or null. Commands find it in the run's database. */
+  /** Returns the BigQuery stand-in's URL, which a local run stores in its database, or null. */
   public static String bigQueryOf(DataSource database) {
     return new JdbcTemplate(database)
         .queryForObject("SELECT current_setting('twinbox.local_bigquery', true)", String.class);
@@ -131,7 +128,7 @@ public final class Backends implements AutoCloseable {
     return pubSub.stats().backlog(path("subscriptions", consumer.subscription()));
   }
 
-  /** The settings that lead here. Google's clients must never look for the real services. */
+  /** Returns the settings that point Twinbox at these backends, and never at Google's services. */
   Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
     settings.put("google.cloud.project", PROJECT);
@@ -146,7 +143,7 @@ public final class Backends implements AutoCloseable {
     return settings;
   }
 
-  /** On a development server, the URL has the login, which wins over the embedded one's. */
+  /** Returns the JDBC URL. A development server's URL has a login that overrides the default. */
   String url() {
     return postgres == null ? server.url(database) : postgres.url();
   }

@@ -10,18 +10,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Notices the edits of a project that a running Twinbox does not reload by itself. */
+/** Detects the file edits that require a local run to restart, as Twinbox cannot reload them. */
 final class Edits {
 
-  /** What has been stored or published may not fit these files any more. */
+  /** Matches the files whose edits invalidate the stored data, so that the run must start empty. */
   private static final String DATA_FILES =
       "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
 
   private static final String READ_AT_START = ".+\\.((operation|metric)\\.sql|jar)";
 
-  /**
-   * @param changesData whether the run has to begin with empty tables
-   */
+  /** An edited file. If {@code changesData} is true, the run must restart with empty tables. */
   record Edit(Path file, boolean changesData) {}
 
   private final Changes changes;
@@ -34,16 +32,12 @@ final class Edits {
     trackTableFiles();
   }
 
-  /** Keeps those that are gone, too. */
+  /** Records the files that define tables. Deleted files stay, so that a deletion is noticed. */
   private void trackTableFiles() {
     Folders.in(roots).forEach(dir -> tables.addAll(Includes.ofTables(dir)));
   }
 
-  /**
-   * Returns an edit that needs a new start, or null.
-   *
-   * @param isRunning if not, any edit may be the fix
-   */
+  /** Returns an edit that requires a restart, or null. After a failed start, every edit does. */
   Edit next(boolean isRunning) {
     Edit edit = null;
     List<Change> polled = changes.poll();

@@ -15,12 +15,15 @@ import java.util.HashMap;
 import java.util.Map;
 import org.springframework.core.env.Environment;
 
-/** Tries a topic's query, so that a run can leave out one that only BigQuery itself can run. */
+/** Dry-runs a topic's query, so that a local run can skip queries that need the real BigQuery. */
 final class LocalQuery {
 
   private LocalQuery() {}
 
-  /** If not, it says why. A mistake in the query is left for produce to report. */
+  /**
+   * Returns false, and prints why, if the BigQuery stand-in lacks a feature or the tables for the
+   * query. Returns true for a query with a mistake, because produce will report the mistake.
+   */
   static boolean canRun(
       Path folder, Map<String, String> arguments, LocalBigQuery bigQuery, PrintWriter out) {
     Map<String, Object> local = new HashMap<>(arguments);

@@ -18,18 +18,18 @@ import org.springframework.core.env.StandardEnvironment;
 /** Loads the folders of a local run, with the stand-ins and with settings that suit a developer. */
 final class LocalTwinboxes {
 
-  /** They win over a folder's settings, and the command line wins over them. */
+  /** These settings override topic.properties, and the command line overrides these settings. */
   private static final Map<String, String> LOCAL_SETTINGS =
       Map.ofEntries(
           Map.entry("twinbox.produce.interval", "1s"),
           Map.entry("twinbox.reload", "true"),
-          // There is no old pod to keep.
+          // The startup SQL check protects a rolling update, so a local run skips it.
           Map.entry("twinbox.consume.check-statements", "false"),
           Map.entry("twinbox.operate.login-required", "false"),
           Map.entry("twinbox.operate.show-payloads", "true"),
           Map.entry("management.endpoint.health.show-details", "always"),
           Map.entry("server.address", "127.0.0.1"),
-          // Only the handler's `log` steps, which have loggers of any name.
+          // Silence libraries by package, as a handler's `log` steps can use any logger name.
           Map.entry("logging.level.com", "ERROR"),
           Map.entry("logging.level.io", "ERROR"),
           Map.entry("logging.level.org", "ERROR"),
@@ -49,7 +49,7 @@ final class LocalTwinboxes {
     this.arguments = arguments;
   }
 
-  /** Returns the route sets that it runs. */
+  /** Loads a topic or consumer folder, and returns the route sets that will run for it. */
   List<String> load(Folder folder, List<Folder> project, Twinboxes twinboxes) {
     List<String> routes = routes(folder, project);
     if (routes.isEmpty()) {
@@ -59,7 +59,7 @@ final class LocalTwinboxes {
     settings.put("provider.url", backends.provider.url());
     settings.put("camel.main.name", Folders.name(folder.dir()));
     Environment own = TopicSettings.read(folder.dir(), Map.of());
-    // More attempts would make a developer wait minutes for a dead letter.
+    // Allow at most three attempts, so that a developer does not wait minutes for a dead letter.
     if (!own.getRequiredProperty(MAX_ATTEMPTS).matches("[12]")) {
       settings.put(MAX_ATTEMPTS, "3");
     }

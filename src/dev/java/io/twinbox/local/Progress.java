@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Prints a line whenever events have moved, and what is wrong once they have stopped. */
+/** Prints a local run's event counts when they change, and any problems once the run is idle. */
 final class Progress {
 
   private record Counts(List<Long> columns, long unfinished) {}
@@ -29,9 +29,6 @@ final class Progress {
   private boolean needsHeadings = true;
   private boolean hasProblems;
 
-  /**
-   * @param routes the route sets that run for each folder
-   */
   Progress(Backends backends, Map<Folder, List<String>> routes, PrintWriter out) {
     this.backends = backends;
     this.out = out;
@@ -49,9 +46,9 @@ final class Progress {
     return routes.keySet().stream().filter(folder -> routes.get(folder).contains(set)).toList();
   }
 
-  /** Returns whether everything has come to rest. */
+  /** Prints the counts if they have changed, and returns whether no events are in flight. */
   boolean update() {
-    // An event that moves from a table to Pub/Sub or back is seen in one of the three looks.
+    // Count the rows before and after checking Pub/Sub, so as not to miss an event in transit.
     Counts before = counts();
     boolean acknowledged = consumers.stream().allMatch(folder -> backends.backlog(folder) == 0);
     Counts counts = counts();
@@ -74,12 +71,12 @@ final class Progress {
     return true;
   }
 
-  /** Whether events were stuck when everything last came to rest. */
+  /** Returns whether any events were stuck when the local run was last idle. */
   boolean hasProblems() {
     return hasProblems;
   }
 
-  /** Notes that other text has been printed. */
+  /** Makes the next progress line repeat the column headings, because other text was printed. */
   void interrupt() {
     needsHeadings = true;
   }

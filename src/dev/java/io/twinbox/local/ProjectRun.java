@@ -26,15 +26,15 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.dao.DataAccessException;
 
-/** Runs all topics and consumers of a project on this machine, and follows its edits. */
+/** Runs all topics and consumers of a project on this machine, and restarts them after edits. */
 public final class ProjectRun implements AutoCloseable {
 
-  /** PostgreSQL's port, unless it is taken. */
+  /** The preferred port of the embedded PostgreSQL. If it is in use, a free port is chosen. */
   public static final int PORT = 28432;
 
   private static final Duration ONCE_TIMEOUT = Duration.ofMinutes(5);
 
-  /** What a run does besides running the project. */
+  /** Hooks with which a caller chooses a local run's database, adds data and prints advice. */
   public interface Guide {
 
     /** Returns the URL of the team's development server, or null for an embedded PostgreSQL. */
@@ -42,12 +42,11 @@ public final class ProjectRun implements AutoCloseable {
       return null;
     }
 
-    /** Adds data to new backends. */
     default void fill(Backends backends) {}
 
     /**
-     * Tells the user what to try, when the first events have come to rest. Returns false if their
-     * effect is wrong.
+     * Prints suggestions for the user when the local run first becomes idle. Returns false if the
+     * events have produced wrong results.
      */
     boolean atRest(Backends backends, String console);
   }
@@ -66,10 +65,7 @@ public final class ProjectRun implements AutoCloseable {
   private boolean effectIsCorrect;
   private boolean isClosed;
 
-  /**
-   * @param arguments settings for every folder
-   * @param port PostgreSQL's, if it is free
-   */
+  /** Prepares a run. The arguments are settings for every folder, and the port is PostgreSQL's. */
   public ProjectRun(
       List<Path> roots, Map<String, String> arguments, int port, Guide guide, PrintWriter out) {
     this.roots = roots;
@@ -90,9 +86,9 @@ public final class ProjectRun implements AutoCloseable {
   }
 
   /**
-   * Runs until the process ends, and returns its exit code.
+   * Runs the project until the process is stopped, and returns the exit code.
    *
-   * @param once ends when all events have come to rest, with 0 if they have all taken effect
+   * @param once whether to return as soon as the run is idle, with 0 if all events were applied
    */
   public int run(boolean once) throws InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -127,9 +123,9 @@ public final class ProjectRun implements AutoCloseable {
   }
 
   /**
-   * Returns false if something does not start, and has said why.
+   * Starts or restarts the project. On failure, prints the reason and returns false.
    *
-   * @param isFresh whether to begin with new backends
+   * @param isFresh whether to replace the backends with new, empty ones
    */
   synchronized boolean start(boolean isFresh) {
     stop(isFresh);
@@ -211,14 +207,14 @@ public final class ProjectRun implements AutoCloseable {
     return "http://127.0.0.1:%s/actuator/hawtio".formatted(twinboxes.port());
   }
 
-  /** Prints what has happened, and returns whether everything has come to rest. */
+  /** Prints the progress, and returns whether no events are in flight. */
   synchronized boolean update() {
     try {
       if (progress == null || !progress.update()) {
         return false;
       }
     } catch (DataAccessException e) {
-      // The user may be trying what an outage does. Twinbox reports it.
+      // Keep running, as the user may be simulating a database outage. Twinbox logs the error.
       return false;
     }
     if (!guideShown) {

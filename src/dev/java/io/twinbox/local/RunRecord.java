@@ -17,20 +17,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tells commands where a run is. A run locks the first free one of the files 0, 1, 2 … and writes
- * into it. Only a locked file counts, and no lock outlasts its process.
+ * A file that tells other commands how to reach a local run. Each run locks the first unlocked file
+ * named 0, 1, 2 and so on. Readers ignore unlocked files, because their process has ended.
  */
 public final class RunRecord implements AutoCloseable {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * All paths are real ones, without links.
+   * Describes a local run. Symbolic links are resolved in all paths.
    *
-   * @param roots the folders that the run was given
-   * @param projects those of its topics and consumers
-   * @param startedIn its working directory
-   * @param database its JDBC URL, or null while there is none
+   * @param roots the folders that were passed to the command {@code run}
+   * @param projects the projects that the run's topics and consumers belong to
+   * @param startedIn the run's working directory
+   * @param database the JDBC URL, or null while the run has no database
    */
   record Run(List<String> roots, List<String> projects, String startedIn, String database) {
 
@@ -56,7 +56,7 @@ public final class RunRecord implements AutoCloseable {
           .orElseGet(() -> contains(dir));
     }
 
-    /** As by {@code run shop}. */
+    /** Returns whether the run was started in this folder, and runs only folders inside it. */
     boolean wasStartedAbove(Path dir) {
       return Folders.real(dir).toString().equals(startedIn)
           && roots.stream().allMatch(root -> Path.of(root).startsWith(startedIn));
@@ -78,7 +78,10 @@ public final class RunRecord implements AutoCloseable {
     this.isFirst = isFirst;
   }
 
-  /** Outside the project, which may be read-only, and whose copies are other projects. */
+  /**
+   * Returns the temporary folder that holds the run records. It is outside the project, because a
+   * project may be read-only, and a copy of a project must not inherit its records.
+   */
   public static Path folder() {
     return Path.of(
         System.getProperty("java.io.tmpdir"), "twinbox-runs-" + System.getProperty("user.name"));
@@ -86,7 +89,7 @@ public final class RunRecord implements AutoCloseable {
 
   static RunRecord create(Path folder) {
     try {
-      // The URL of a development server has its password.
+      // Make the folder private, because a recorded database URL can contain a password.
       Files.setPosixFilePermissions(
           Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
       for (int number = 0; ; number++) {
@@ -110,7 +113,7 @@ public final class RunRecord implements AutoCloseable {
     }
   }
 
-  /** Only one run tries the usual ports. Two that start together would both find them free. */
+  /** Returns whether this run may try the default ports. Only one run may, to avoid a race. */
   boolean isFirst() {
     return isFirst;
   }
@@ -125,10 +128,10 @@ public final class RunRecord implements AutoCloseable {
   }
 
   /**
-   * Returns the JDBC URL of the database in the run of a folder's project. Outside of any project,
-   * that of the only run.
+   * Returns the JDBC URL of the local run of the folder's project. If the folder is in no project,
+   * returns the URL of the only active run.
    *
-   * @throws IllegalArgumentException if there is no such run, or several
+   * @throws IllegalArgumentException if no run matches, or several do
    */
   public static String database(Path records, Path dir) {
     List<Run> all = running(records);
@@ -175,7 +178,7 @@ public final class RunRecord implements AutoCloseable {
           runs.add(JSON.readValue(Channels.newInputStream(file), Run.class));
         }
       } catch (JacksonException e) {
-        // It is being written, so its run is not ready.
+        // Skip a record that is still being written, because its run is not ready.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

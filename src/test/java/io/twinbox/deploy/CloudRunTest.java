@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** A project that runs as one service on Cloud Run. */
 @Tag("slow")
 class CloudRunTest {
 
@@ -28,7 +27,7 @@ class CloudRunTest {
   @TempDir private Path project;
 
   @Test
-  void noCommandWritesOrMissesAManifest() {
+  void commandsNeitherWriteNorRequireKubernetesManifestsInACloudRunProject() {
     String output =
         run(0, "init DIR --cloud-run --google-project=shop-1")
             + run(0, "add-environment staging --project=DIR")
@@ -41,7 +40,7 @@ class CloudRunTest {
   }
 
   @Test
-  void addingKubernetesKeepsEveryResource() throws IOException {
+  void addingKubernetesKeepsEveryTerraformResource() throws IOException {
     run(0, "init DIR --cloud-run --query");
     ShopCopy.edit(project.resolve("deploy/cloud-run.tf"), "null", "\"1\"");
     ShopCopy.edit(project.resolve("deploy/cloud-run.tf"), "emails = []", "emails = [\"a@b.c\"]");
@@ -75,7 +74,7 @@ class CloudRunTest {
   }
 
   @Test
-  void aProjectWithoutADeploymentLacksOnlyItsDatasets() throws IOException {
+  void afterAddingCloudRunToAnExistingProjectCheckReportsOnlyMissingDatasets() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("examples/billing"), project);
 
     run(0, "init DIR --cloud-run");

@@ -30,8 +30,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /**
- * Runs a process for each workload of the shop, with the variables and files of its manifest, and
- * with no other rights in the database than those of docs/deploy.md.
+ * Runs a process for each Kubernetes workload of examples/shop, with the variables and files of its
+ * manifest, and with only the database permissions that docs/deploy.md grants.
  */
 @Tag("long")
 class DeployedShopTest {
@@ -54,7 +54,7 @@ class DeployedShopTest {
   }
 
   @Test
-  void twoHundredOrdersTakeEffect() throws IOException {
+  void theDeployedShopAppliesTwoHundredOrders() throws IOException {
     JdbcTemplate admin = deploy(ShopCopy.in(folder));
     admin.execute(Files.readString(SHOP.resolve("place-orders.sql")));
 
@@ -91,7 +91,7 @@ class DeployedShopTest {
             () -> assertThat(admin.queryForList(effect, String.class)).containsExactly("2 119.50"));
   }
 
-  /** Returns the administrator's session. */
+  /** Starts the deployment's workloads locally, and returns the database administrator's client. */
   private JdbcTemplate deploy(Path deploy) throws IOException {
     Plan plan = Plan.of(deploy);
     createWhatIsPlanned(plan);
@@ -111,7 +111,7 @@ class DeployedShopTest {
     return admin;
   }
 
-  /** As in Cloud SQL, the administrator is no superuser. */
+  /** Creates the planned resources locally. As in Cloud SQL, the administrator is no superuser. */
   private void createWhatIsPlanned(Plan plan) {
     JdbcTemplate server = new JdbcTemplate(postgres.dataSource());
     server.execute("CREATE ROLE admin LOGIN CREATEROLE");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Staging and production from one project. */
+/** Tests deploying one project to both staging and production. */
 @Tag("slow")
 class EnvironmentsTest {
 
@@ -38,7 +38,7 @@ class EnvironmentsTest {
     append("deploy/main.tf", backend("live"));
     edit("topics/orders/query.sql", "FROM shop.", "FROM {{source.dataset}}.");
     append("topics/orders/topic.properties", "source.dataset=shop\n" + START);
-    // As init wrote it in 0.6.0.
+    // Remove the edition setting, to imitate a consumer that Twinbox 0.6.0 has created.
     edit(LEDGER + "topic.properties", "twinbox.edition=0.9", "");
     append(LEDGER + "topic.properties", "provider.url=https://provider.invalid\n");
   }
@@ -122,7 +122,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aNewEnvironmentHidesEachAddressAndDatasetUntilItIsSet() throws IOException {
+  void aNewEnvironmentStartsWithEmptyUrlAndDatasetVariables() throws IOException {
     edit("deploy/kustomization.yaml", "merge,", "merge, literals: [MAIL_URL=https://live],");
 
     run(0, "add-environment staging --project DIR");
@@ -143,7 +143,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void anOverlayOnProductionIsReported() throws IOException {
+  void anOverlayThatExtendsProductionWithAnotherGoogleProjectIsReported() throws IOException {
     assertThat(findings()).isEmpty();
     Files.createDirectories(project.resolve("overlays/staging"));
     append("overlays/staging/kustomization.yaml", "resources: [../../deploy]\n");
@@ -159,7 +159,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void whatEnvironmentsShareIsReported() throws IOException {
+  void resourcesThatTwoEnvironmentsShareAreReported() throws IOException {
     addStaging();
     assertThat(findings()).isEmpty();
 
@@ -181,7 +181,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void whatNoEnvironmentCanChangeIsReported() throws IOException {
+  void hardCodedUrlsAndDatasetsAreReported() throws IOException {
     addStaging();
     append(LEDGER + "call.camel.yaml", "- to: https://pay.example.com/charges\n");
     append(LEDGER + "all.totals.bigquery.sql", "SELECT 1\nFROM `data-live.shop.orders`");
@@ -197,7 +197,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void twoProvidersNeedAVariableEach() throws IOException {
+  void twoExternalServicesNeedSeparateUrlVariables() throws IOException {
     addStaging();
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://mail.example.com\n");
@@ -212,7 +212,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void oneVariableForTwoServicesIsANoteInAnOldFolderAndAWarningInANewOne() throws IOException {
+  void aSharedUrlVariableGetsANoteInAnOldEditionAndAWarningInANewEdition() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     assertThat(findings()).isEmpty();
@@ -226,7 +226,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aNewEnvironmentNamesTheRegistryThatItsCopyOfTheClusterCreates() throws IOException {
+  void aNewEnvironmentUsesTheImageRegistryLocationOfItsCluster() throws IOException {
     Files.writeString(
         project.resolve("deploy/cluster.tf"),
         """

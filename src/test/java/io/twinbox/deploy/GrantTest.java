@@ -28,7 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** As in Cloud SQL, the administrator is no superuser, but a member of the database's owner. */
+/** Tests the command {@code grant} with an administrator who is no superuser, as in Cloud SQL. */
 @Tag("slow")
 class GrantTest {
 
@@ -66,7 +66,7 @@ class GrantTest {
   }
 
   @Test
-  void oneCommandServesAFirstDeploymentANewConsumerAndTheNightlyJob() throws IOException {
+  void grantSetsUpPermissionsForAFirstDeploymentANewConsumerAndTheNightlyJob() throws IOException {
     write("topics/business-tables.sql", "CREATE TABLE customer (id text PRIMARY KEY)");
     write("topics/sample-rows.sql", "INSERT INTO customer VALUES ('sample')");
     ShopCopy.edit(
@@ -101,7 +101,7 @@ class GrantTest {
   }
 
   @Test
-  void theServiceOnCloudRunMigratesAppliesAndReconcilesAndPodsCanJoinIt() {
+  void grantGivesPermissionsToACloudRunServiceAndToPodsAddedLater() {
     project = project.resolve("served");
     run(0, "init DIR --cloud-run --topic=sales --google-project=shop-1");
     assertThat(run(1, CREATE)).contains("lacks these users: sales-migrate@shop-1.iam.");
@@ -127,7 +127,7 @@ class GrantTest {
         "CREATE TABLE IF NOT EXISTS ledger_orders (id text); SELECT setval('number', 1)",
         "CREATE TABLE other (); TRUNCATE ledger_orders"
       })
-  void aFileOfTablesThatExistChangesNothing(String sql) throws IOException {
+  void createTablesSkipsAScriptWhoseTablesAlreadyExist(String sql) throws IOException {
     admin.execute(
         "CREATE TABLE ledger_orders AS SELECT 'A-1' AS id; CREATE SEQUENCE number START 7");
     write(TABLES, sql);
@@ -147,7 +147,7 @@ class GrantTest {
         "ROLLBACK; CREATE TABLE ledger_orders () | Run this file with psql",
         "COMMIT; CREATE TABLE other (a txt) | type \"txt\" does not exist"
       })
-  void aFailureLeavesNothingBehind(String sql, String error) throws IOException {
+  void aFailedGrantCommandRollsBackTheTablesItCreated(String sql, String error) throws IOException {
     write(TABLES, "CREATE TABLE ledger_orders (id int); " + sql);
 
     assertThat(run(1, CREATE)).contains(error);
@@ -156,7 +156,7 @@ class GrantTest {
   }
 
   @Test
-  void aGrantOfWhichPostgresOnlyWarnsFails() {
+  void aGrantWithoutEffectFailsAlthoughPostgresOnlyWarns() {
     as(LocalPostgres.USER)
         .execute("CREATE TABLE ledger_orders (); GRANT SELECT ON ledger_orders TO admin");
 
@@ -164,7 +164,7 @@ class GrantTest {
   }
 
   @Test
-  void aWrongUrlIsRefusedWithoutItsPassword() {
+  void aWrongUrlIsRejectedWithoutPrintingItsPassword() {
     String url = url();
     for (String wrong :
         Stream.of("/postgres", "/gone", "x/twinbox")
@@ -177,7 +177,7 @@ class GrantTest {
   }
 
   @Test
-  void anUnreachableDatabaseHasTheExitCodeOfOtherCommands() {
+  void grantExitsWith3IfTheDatabaseIsUnreachable() {
     String down = "postgresql://admin:s3cret@127.0.0.1:%d/twinbox".formatted(FreePort.next());
     for (String url : List.of(down, url() + "?user=nobody")) {
       assertThat(run(3, GRANT.replace("URL", url)))

@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What OpenTofu would create in the project my-project. Google's provider is mocked. */
+/** An OpenTofu plan for the Google project my-project, made with a mocked Google provider. */
 public record Plan(JsonNode plan) {
 
-  /** Writes into the folder. Skips the test without the tools of .ci/tools.sh. */
+  /** Adds a test file to the folder and plans it. Skips the test if OpenTofu is not installed. */
   public static Plan of(Path folder) throws IOException {
     assumeTrue(
         Programs.isInstalled("tofu") && System.getenv("TF_CLI_CONFIG_FILE") != null,
@@ -39,7 +39,7 @@ public record Plan(JsonNode plan) {
     return plan.at("/output_changes/" + name + "/after").asText();
   }
 
-  /** For each resource of this type, the values of these attributes, separated by spaces. */
+  /** Returns one string per planned resource of a type: its attribute values, joined by spaces. */
   public List<String> resources(String type, String... attributes) {
     return plan.get("resource_changes")
         .valueStream()

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ProvisionTest {
 
-  /** Time passes only in sleep. Each further account takes $DELAY seconds more to become usable. */
+  /**
+   * A fake gcloud, in which each new service account takes $DELAY seconds longer than the previous
+   * one to become usable. Only the fake sleep command advances the clock.
+   */
   private static final String GCLOUD =
       """
       read -r now < clock
@@ -76,7 +79,7 @@ class ProvisionTest {
   }
 
   @Test
-  void aTopicNeedsNoSubscriptionYet() throws Exception {
+  void aTopicCanBeProvisionedWithoutAConsumerSubscription() throws Exception {
     assertThat(provision(0, Map.of("SUBSCRIPTION", ""))).as(this::output).isZero();
 
     assertThat(Files.readAllLines(folder.resolve("done")))
@@ -88,7 +91,7 @@ class ProvisionTest {
   }
 
   @Test
-  void theAccountOfTheNightlyReconcileOnlyLogsInAndQueries() throws Exception {
+  void theReconcileAccountGetsOnlyLoginAndQueryRoles() throws Exception {
     assertThat(provision(0, Map.of("RECONCILE", "1"))).as(this::output).isZero();
 
     assertThat(Files.readAllLines(folder.resolve("done")))
@@ -105,7 +108,7 @@ class ProvisionTest {
   }
 
   @Test
-  void aProjectThatHasTheServiceAgentNeedsNoBetaCommands() throws Exception {
+  void gcloudBetaIsNotNeededIfThePubSubServiceAgentExists() throws Exception {
     Files.writeString(folder.resolve("done"), "identity create --service=pubsub\n");
 
     assertThat(provision(0, Map.of("NO_BETA", "1"))).as(this::output).isZero();
@@ -121,7 +124,7 @@ class ProvisionTest {
   }
 
   @Test
-  void anErrorThatLastsEndsTheScript() throws Exception {
+  void aPersistentErrorFailsTheScript() throws Exception {
     assertThat(provision(3_600)).isEqualTo(1);
     assertThat(output()).endsWith("ERROR: Service account invoices-produce does not exist\n");
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What check says while a consumer opts in to the nightly reconcile. */
+/** Tests what {@code check} reports when a consumer's nightly reconcile job is partly set up. */
 class ReconcileOptInTest {
 
   private Path deploy;
@@ -28,7 +28,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void aJobIsReportedUntilItHasRightsAndAnAccount() throws IOException {
+  void checkWarnsUntilTheReconcileJobHasPermissionsAndAnAccount() throws IOException {
     Files.writeString(billing.resolve("business-grants.sql"), "");
     ShopCopy.edit(deploy.resolve("main.tf"), "reconcile = true", "reconcile = false");
     assertThat(check())
@@ -49,7 +49,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void aJobNeedsNoTotals() throws IOException {
+  void checkAcceptsAReconcileJobWithoutTotalsQueries() throws IOException {
     Files.delete(billing.resolve("charges.totals.expected.sql"));
     Files.delete(billing.resolve("charges.totals.postgres.sql"));
     Files.writeString(billing.resolve("business-grants.sql"), "");
@@ -57,7 +57,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void onlyAPairThatReadsBigQueryNeedsDatasets() throws IOException {
+  void datasetsAreRequiredOnlyIfATotalsQueryReadsBigQuery() throws IOException {
     assertThat(check()).isEmpty();
 
     Files.createFile(billing.resolve("paid.totals.bigquery.sql"));
@@ -65,7 +65,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void terraformAndTheFolderMustAgreeOnTheRetention() throws IOException {
+  void terraformAndTopicPropertiesMustAgreeOnTheSubscriptionRetention() throws IOException {
     ShopCopy.edit(
         deploy.resolve("main.tf"),
         "orders-billing   = {",
@@ -80,7 +80,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void totalsAndAnAccountWithoutAJobAreReported() throws IOException {
+  void checkReportsTotalsQueriesAndAnAccountThatNoReconcileJobUses() throws IOException {
     ShopCopy.edit(billing.resolve("kustomization.yaml"), "components/reconcile", "components/keda");
     assertThat(check()).contains("This consumer has totals, but no job compares them");
 
@@ -92,7 +92,7 @@ class ReconcileOptInTest {
     assertThat(check()).singleElement().asString().startsWith("No job here runs reconcile");
   }
 
-  /** Returns the warnings, and then the mistakes. */
+  /** Checks the billing consumer's deployment, and returns the warnings followed by the errors. */
   private List<String> check() {
     List<Finding> findings = new ArrayList<>();
     findings.addAll(new TwinboxDev().checkDeployment(billing, findings::add));

@@ -26,7 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-/** An installation without the role twinbox_reconcile adds it, and runs the nightly job. */
+/** Adds the role twinbox_reconcile to an older installation, and runs the nightly job with it. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReconcileRoleTest {
@@ -34,7 +34,7 @@ class ReconcileRoleTest {
   private static final String RECON = "invoices-recon@my-project.iam";
   private static final String MAINTAIN = "invoices-maintain@my-project.iam";
 
-  /** Roles belong to the server, so it is not the one that other tests share. */
+  /** This test has its own PostgreSQL server, because it changes roles, which are server-wide. */
   private final LocalPostgres postgres = LocalPostgres.start();
 
   private final JdbcTemplate admin = new JdbcTemplate(postgres.dataSource());
@@ -72,8 +72,8 @@ class ReconcileRoleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"invoices-reconcile", "invoices-maintain"})
-  void thePodRecordsADifferenceAndReportsADeadLetter(String workload, @TempDir Path folder)
-      throws IOException {
+  void reconcileWithAPodsPermissionsRecordsADifferenceAndReportsADeadLetter(
+      String workload, @TempDir Path folder) throws IOException {
     admin.execute(
         """
         TRUNCATE reconcile_result, ledger_entry, pubsub_outbox, transactional_inbox_dead_letter;
@@ -123,7 +123,7 @@ class ReconcileRoleTest {
   }
 
   @Test
-  void theOnlyFunctionsThatWriteForTheRoleRecordAResultOrACost() {
+  void theRoleCanExecuteOnlyTheExpectedSecurityDefinerFunctions() {
     assertThat(
             admin.queryForList(
                 """
@@ -162,7 +162,7 @@ class ReconcileRoleTest {
         "DELETE FROM reconcile_result",
         "CREATE TABLE mine ()"
       })
-  void theJobsUserIsRefused(String statement) {
+  void theReconcileUserCannotReadPayloadsOrChangeData(String statement) {
     JdbcTemplate recon = new JdbcTemplate(new DriverManagerDataSource(postgres.url(), RECON, ""));
 
     assertThatThrownBy(() -> recon.execute(statement))
@@ -181,7 +181,7 @@ class ReconcileRoleTest {
     return overlay;
   }
 
-  /** As Kubernetes mounts a ConfigMap: with links into a hidden folder. */
+  /** Writes the files as Kubernetes mounts a ConfigMap: as symbolic links into a hidden folder. */
   private static Path mount(Map<String, String> files, Path mount) throws IOException {
     Path data = Files.createDirectories(mount.resolve("..data"));
     for (Map.Entry<String, String> file : files.entrySet()) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** What {@code init --query} of 0.5.0 to 0.8.0 wrote, and the objects that it rendered then. */
+/** Tests that projects from {@code init --query} of 0.5.0 to 0.8.0 still work after an update. */
 @Tag("slow")
 class ReleasedProjectTest {
 
@@ -32,9 +32,10 @@ class ReleasedProjectTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"55a1fdc", "727d1fb", "09c7eec", "847d666"})
-  void aProjectPassesAndKeepsItsObjectsAfterAnUpdate(String version) throws IOException {
+  void anUpdatedProjectPassesItsChecksAndKeepsItsKubernetesObjects(String version)
+      throws IOException {
     FileSystemUtils.copyRecursively(RELEASED.resolve(version + "-project"), project);
-    // Stands for the copy of Twinbox's manifests, which update replaces.
+    // The command `update` requires an old copy of the manifests, so fake it with an empty folder.
     Files.createDirectories(project.resolve("deploy/twinbox/k8s/processes"));
 
     run("update");
@@ -47,7 +48,10 @@ class ReleasedProjectTest {
             Files.readAllLines(RELEASED.resolve(version + "-project.objects")));
   }
 
-  /** A change of these would leave an old object running, fail to apply, or lose rights. */
+  /**
+   * Returns the manifest's fields that an update must keep. Changing one would leave an old object
+   * running, make kubectl apply fail, or lose permissions.
+   */
   private static String identity(JsonNode manifest) {
     return Stream.of(
             "/kind",

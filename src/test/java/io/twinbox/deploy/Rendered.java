@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 
-/** The manifests that kustomize makes of an overlay. */
+/** The Kubernetes manifests that kustomize renders from an overlay. */
 public record Rendered(List<JsonNode> manifests) {
 
-  /** Skips the test if kubectl is not installed. */
+  /** Renders the overlay, or skips the calling test if kubectl is not installed. */
   public static Rendered from(Path overlay) throws IOException {
     assumeTrue(Programs.isInstalled("kubectl"), "kubectl is not installed");
     return parse(Programs.run(overlay, "kubectl", "kustomize"));
@@ -53,7 +53,7 @@ public record Rendered(List<JsonNode> manifests) {
     return pods;
   }
 
-  /** The variables that Kubernetes gives Twinbox in this pod, except for Secrets. */
+  /** Returns the Twinbox container's environment variables, except those from Secrets. */
   Map<String, String> environment(JsonNode pod) {
     Map<String, String> variables = configMap(pod.at("/containers/0/envFrom/0/configMapRef"));
     for (JsonNode variable : pod.at("/containers/0/env")) {
@@ -65,7 +65,7 @@ public record Rendered(List<JsonNode> manifests) {
     return variables;
   }
 
-  /** The files in this pod's topic folder, by name. */
+  /** Returns the files that the pod mounts as its topic folder, as a map from name to content. */
   Map<String, String> files(JsonNode pod) {
     return configMap(pod.at("/volumes/0/configMap"));
   }

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.springframework.util.FileSystemUtils;
 
-/** The shop in a folder that a test may change. */
+/** Makes a temporary copy of examples/shop that a test may change. */
 final class ShopCopy {
 
   private ShopCopy() {}
 
-  /** Returns its folder deploy. */
+  /** Copies examples/shop into the folder, and returns the path of the copy's deploy folder. */
   static Path in(Path folder) throws IOException {
     for (String part : List.of("k8s", "deploy", "examples/shop")) {
       FileSystemUtils.copyRecursively(Path.of(part), folder.resolve(part));

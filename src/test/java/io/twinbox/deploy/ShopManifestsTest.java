@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.PropertyPlaceholderHelper;
 
-/** The deployment of examples/shop: its overlays, and its use of the Terraform module. */
+/** Tests the kustomize overlays and the Terraform configuration of examples/shop. */
 @Tag("slow")
 class ShopManifestsTest {
 
@@ -45,7 +45,7 @@ class ShopManifestsTest {
   }
 
   @Test
-  void theShopAndANewProjectRequestWhatASmallSystemNeeds() throws IOException {
+  void theShopAndANewProjectHaveTheSameSmallCpuRequests() throws IOException {
     assertThat(shop.ofKind("Deployment"))
         .extracting(
             pods -> pods.at("/spec/template/spec/containers/0/resources/requests/cpu").asText())
@@ -57,7 +57,7 @@ class ShopManifestsTest {
   }
 
   @Test
-  void kedaWatchesWhatTopicPropertiesName() {
+  void kedaScalesOnTheTopicAndSubscriptionFromTopicProperties() {
     assertThat(shop.get("ScaledObject", "orders-dispatch").toString())
         .contains("topic_name = 'orders'");
     assertThat(shop.get("ScaledObject", "orders-warehouse-consume").toString())
@@ -75,7 +75,7 @@ class ShopManifestsTest {
   }
 
   @Test
-  void oneLineStopsAllConsumers(@TempDir Path folder) throws IOException {
+  void theStopConsumeTransformerScalesAllConsumersToZero(@TempDir Path folder) throws IOException {
     assertThat(stoppedBy(folder, "consume"))
         .containsExactly(
             "Deployment orders-billing-consume",
@@ -85,7 +85,8 @@ class ShopManifestsTest {
   }
 
   @Test
-  void twoLinesStopEverythingButMaintainAndReconcile(@TempDir Path folder) throws IOException {
+  void bothStopTransformersLeaveOnlyMaintainAndReconcileRunning(@TempDir Path folder)
+      throws IOException {
     assertThat(stoppedBy(folder, "consume", "dispatch"))
         .containsExactlyInAnyOrderElementsOf(
             shop.ofKind("Deployment|ScaledObject|CronJob")

@@ -31,7 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 
-/** Uses a copy of examples/billing as its README says. {@code TopicsTest} runs its tests. */
+/** Follows the README of examples/billing on a copy. {@code TopicsTest} runs its YAML tests. */
 class BillingExampleTest {
 
   private static final Path EXAMPLE = Path.of("examples/billing");
@@ -92,7 +92,7 @@ class BillingExampleTest {
 
   @Test
   @Tag("slow")
-  void checkFindsNothing() {
+  void theExamplePassesCheckWithoutWarnings() {
     assertThat(twinbox("check DIR")).as(() -> output).isZero();
     assertThat(output).doesNotContain("warning");
   }
@@ -141,7 +141,7 @@ class BillingExampleTest {
 
   @Test
   @Tag("slow")
-  void theRunbookCorrectsACentOnce() throws IOException {
+  void theRunbooksSqlCorrectsAOneCentErrorAndIsSafeToRepeat() throws IOException {
     String runbook = Files.readString(Path.of("docs/runbook.md"));
     int start = runbook.indexOf("INSERT INTO ledger_entry");
     String correction = runbook.substring(start, runbook.indexOf("```", start));
@@ -165,7 +165,8 @@ class BillingExampleTest {
   @ParameterizedTest
   @EnumSource(names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("slow")
-  void theReadmeSaysWhatCatchesAMistakeFirst(BillingMistake mistake) throws IOException {
+  void theReadmeNamesTheCommandThatFirstCatchesThreeSampleMistakes(BillingMistake mistake)
+      throws IOException {
     assertRowInReadme(mistake);
   }
 
@@ -174,7 +175,8 @@ class BillingExampleTest {
       mode = Mode.EXCLUDE,
       names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("long")
-  void theReadmeIsRightAboutTheOtherMistakes(BillingMistake mistake) throws IOException {
+  void theReadmeNamesTheCommandThatFirstCatchesEachRemainingMistake(BillingMistake mistake)
+      throws IOException {
     assertRowInReadme(mistake);
   }
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The rows of the table in the README of examples/billing, as edits of its files. */
+/** The mistakes that the README of examples/billing lists, each with the edits that cause it. */
 enum BillingMistake {
   LIMIT("The query ends with `LIMIT 1000`", query("1 HOUR)\n", "1 HOUR)\nLIMIT 1000\n")),
   RANDOM_KEY(

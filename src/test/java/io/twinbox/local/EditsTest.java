@@ -16,7 +16,7 @@ class EditsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // A running Twinbox reloads these itself, or does not read them.
+    // The first three files need no restart, because Twinbox reloads them or does not read them.
     "orders/handle.camel.yaml, true,",
     "orders/store.sql, true,",
     "orders/a.test.yaml, true,",
@@ -27,7 +27,7 @@ class EditsTest {
     "orders/mail/topic.properties, true, true",
     "orders/store.sql, false, true"
   })
-  void onlyEditsThatNeedItStartTheRunAgain(
+  void theLocalRunRestartsOnlyForEditsThatItCannotReload(
       String name, boolean isRunning, Boolean changesData, @TempDir Path project)
       throws IOException {
     Files.createDirectories(project.resolve("orders/mail"));

@@ -13,10 +13,9 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** Receives spans over OTLP/HTTP. The numbers are those of the fields in OTLP's trace.proto. */
+/** Receives trace spans over OTLP/HTTP, and decodes them by the field numbers in trace.proto. */
 public final class LocalCollector implements AutoCloseable {
 
-  /** A span, with its attributes that are strings. */
   public record Span(
       String trace,
       String id,
@@ -49,12 +48,12 @@ public final class LocalCollector implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Everything that was received, to look for what must not be there. */
+  /** Returns all received bytes as text, so that a test can assert that a value was not leaked. */
   public String text() {
     return ByteString.copyFrom(requests).toStringUtf8();
   }
 
-  /** In the order in which they ended. */
+  /** Returns the received spans in the order in which they ended. */
   public List<Span> spans() {
     return requests.stream()
         .flatMap(request -> field(request, 1, 2, 2))

@@ -28,7 +28,7 @@ class LocalQueryTest {
   }
 
   @Test
-  void aRunLeavesOutOnlyAQueryThatNeedsBigQueryItself() throws IOException {
+  void aLocalRunSkipsOnlyQueriesThatNeedTheRealBigQuery() throws IOException {
     assertThat(canRun("'a'")).isTrue();
     assertThat(canRun("UPER('a')")).isTrue();
     assertThat(out.toString()).isEmpty();

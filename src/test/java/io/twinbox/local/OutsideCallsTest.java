@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the command run in a network namespace that has only loopback. */
+/** Tests a local run's outgoing requests, in a network namespace that has only loopback. */
 @Tag("slow")
 class OutsideCallsTest {
 
@@ -23,7 +23,7 @@ class OutsideCallsTest {
   @TempDir private Path project;
 
   @Test
-  void theStandInAnswersForEveryHostThatIsNotAllowed(@TempDir Path temp) throws Exception {
+  void requestsToHostsOutsideTheAllowListGoToTheStandIn(@TempDir Path temp) throws Exception {
     assumeTrue(
         isolated("true").start().waitFor() == 0, "This user cannot create a network namespace.");
     Files.writeString(
@@ -82,7 +82,7 @@ class OutsideCallsTest {
     return process;
   }
 
-  /** Each consumer lacks twinbox.consume.repeat-call, which the local run tolerates. */
+  /** Writes a consumer with a call. It omits twinbox.consume.repeat-call, as a local run allows. */
   private void consumer(String name, String edition, String call) throws IOException {
     Path dir = Files.createDirectory(project.resolve(name));
     Files.writeString(

@@ -60,7 +60,7 @@ class RunRecordTest {
   }
 
   @Test
-  void everyFolderOfAProjectLeadsToItsRunAndNoOtherDoes() throws IOException {
+  void aLocalRunIsFoundFromAnyFolderOfItsProjectButNotFromOtherProjects() throws IOException {
     start("a/topics/x", "b", 1);
     Files.createSymbolicLink(home.resolve("link"), home.resolve("a/topics/y"));
 
@@ -70,9 +70,9 @@ class RunRecordTest {
     }
   }
 
-  /** As in 0.5.0. */
+  /** Twinbox 0.5.0 let commands reach a local run from any folder, which must keep working. */
   @Test
-  void outsideOfAnyProjectTheOnlyRunIsReached() throws IOException {
+  void aCommandOutsideAnyProjectUsesTheOnlyActiveRun() throws IOException {
     Files.createDirectories(home.resolve("scripts"));
     start("a", "a", 1);
     assertThat(port("scripts")).isOne();
@@ -82,7 +82,7 @@ class RunRecordTest {
   }
 
   @Test
-  void aRunIsReachedFromTheFolderAboveInWhichItWasStarted() {
+  void aRunIsFoundFromTheParentFolderInWhichItWasStarted() {
     start("plain", ".", 1);
 
     assertThat(List.of(".", "plain")).map(this::port).containsOnly(1);
@@ -90,7 +90,7 @@ class RunRecordTest {
   }
 
   @Test
-  void aFolderThatTwoProjectsShareBelongsToTheOneInItsPath() throws IOException {
+  void aSymlinkedFolderBelongsToTheProjectThroughWhichItIsReached() throws IOException {
     Files.createSymbolicLink(home.resolve("b/topics/y"), home.resolve("a/topics/y"));
     start("b", "b", 2);
 
@@ -99,7 +99,7 @@ class RunRecordTest {
   }
 
   @Test
-  void ofSeveralRunsOnlyTheOneWithTheFolderIsChosen() {
+  void ifAProjectHasSeveralRunsTheRunContainingTheCurrentFolderIsChosen() {
     assertThat(start("a/topics/x", "a", 1).isFirst()).isTrue();
     assertThat(start("a/topics/y", "a", 2).isFirst()).isFalse();
 
@@ -108,7 +108,7 @@ class RunRecordTest {
   }
 
   @Test
-  void whatAnEndedRunHasWrittenDoesNotCount() {
+  void theRecordOfAnEndedRunIsIgnored() {
     RunRecord first = start("a", "a", 1);
     RunRecord second = start("a", "a", 2);
     first.close();
@@ -119,7 +119,7 @@ class RunRecordTest {
   }
 
   @Test
-  void aRunWithoutADatabaseSaysSo() {
+  void aRunWithoutADatabaseIsReportedAsStarting() {
     start("a", "a", 0);
 
     assertRefused("a", "is starting, or waits for a fix");

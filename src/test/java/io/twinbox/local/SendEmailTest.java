@@ -18,14 +18,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.UrlResource;
 
-/** What docs/send-email.md says is so. */
+/** Tests that docs/send-email.md agrees with the billing example and the email stand-in. */
 class SendEmailTest {
 
   private static final String PAGE = TopicFile.read(Path.of("docs/send-email.md"));
   private static final Path EXAMPLE = Path.of("examples/billing/topics/invoices");
 
   @Test
-  void thePageShowsTheFilesOfTheExample() {
+  void theManualQuotesTheBillingExamplesEmailFilesExactly() {
     assertThat(PAGE)
         .contains(TopicFile.read(EXAMPLE.resolve("mail/call.camel.yaml")))
         .contains(TopicFile.read(EXAMPLE.resolve("mail/invoice.html")));
@@ -40,7 +40,7 @@ class SendEmailTest {
           /email        | 2 | "MessageID": "mail-1" | {"To": "a@example.com", "Subject": "<Hi>", "HtmlBody": "<p>A &amp; B"}
           /v3/mail/send | 2 | x-message-id=[mail-1] | {"personalizations": [{"to": [{"email": "a@example.com"}]}], "subject": "<Hi>", "content": [{"type": "text/html", "value": "<p>A &amp; B"}]}
           """)
-  void theStandInShowsAMailAndOnlyResendKnowsARepeatedOne(
+  void theStandInShowsEmailsAndDeduplicatesOnlyForTheResendApi(
       String path, int mails, String id, String mail) throws IOException, InterruptedException {
     try (LocalProvider provider = new LocalProvider(0)) {
       HttpClient client = HttpClient.newHttpClient();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Runs examples/shop as the command run does. */
 class ShopTest {
 
   private static final Path SHOP = Path.of("examples/shop");

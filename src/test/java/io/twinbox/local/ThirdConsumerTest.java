@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The shop gets a second warehouse, with a database of its own, while orders keep coming. */
+/** Adds a second warehouse consumer with its own database to the shop, while orders arrive. */
 @Tag("long")
 class ThirdConsumerTest {
 
@@ -57,7 +57,7 @@ class ThirdConsumerTest {
   }
 
   @Test
-  void itsTablesEndEqualToThoseOfTheFirstOne() throws Exception {
+  void aConsumerAddedLaterEndsWithTheSameRowsAsTheOriginalConsumer() throws Exception {
     assertThat(run.start(true)).isTrue();
     Backends backends = run.backends();
     JdbcTemplate shop = backends.jdbc;
@@ -101,7 +101,10 @@ class ThirdConsumerTest {
     assertThat(command("reconcile", "--from=2020-01-01T00:00:00Z", "--final")).contains("applied");
   }
 
-  /** Also cancels an old order. Ahead of the history, that would be a dead letter. */
+  /**
+   * Places a new order and cancels an old one. The cancellation would become a dead letter if the
+   * new consumer applied it before the topic's past events.
+   */
   private void order(JdbcTemplate shop) {
     int n = later.incrementAndGet();
     shop.queryForList(
@@ -112,7 +115,7 @@ class ThirdConsumerTest {
         FROM (VALUES (?, ?)) AS given (id, old)
         """,
         "L-" + n,
-        // Every tenth one is cancelled already.
+        // Skip every tenth order, because it has already been cancelled.
         "O-" + (n + (n - 1) / 9));
   }
 

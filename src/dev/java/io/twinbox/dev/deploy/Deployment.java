@@ -16,7 +16,6 @@ public record Deployment(Templates templates) {
 
   private static final String MODULE = "(?ms)^module \"twinbox\".*?";
 
-  /** Writes what all folders share. */
   public void create(boolean cloudRun, String googleProject, String region) throws IOException {
     SharedFiles shared = new SharedFiles(templates.project());
     shared.write();
@@ -45,7 +44,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Both platforms share main.tf, so that Terraform keeps the topics and the database. */
+  /** Adds Cloud Run or Kubernetes. Both use one main.tf, so the topics and database are kept. */
   void addPlatform(boolean cloudRun) throws IOException {
     if (cloudRun) {
       for (String name : List.of(Environment.CLOUD_RUN, "Dockerfile", "Dockerfile.dockerignore")) {
@@ -64,7 +63,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Adds an existing folder to main.tf. It may be both a topic and its consumer. */
+  /** Adds an existing folder to main.tf as a topic, as a consumer or as both. */
   void addEntries(Path dir) throws IOException {
     PropertyResolver settings = TopicSettings.read(dir, Map.of());
     String topic = settings.getProperty("topic.name");
@@ -76,7 +75,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Writes the overlay of an existing folder. check --fix corrects the list of files. */
+  /** Writes a folder's kustomization.yaml. {@code check --fix} later corrects its file list. */
   void addOverlay(Path dir, String migrateWith) throws IOException {
     boolean isTopic = templates.consumer() == null;
     Path overlay = dir.resolve("kustomization.yaml");
@@ -92,7 +91,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** The first topic migrates the database. */
+  /** Adds the project's first topic, whose overlay also gets the database migration Job. */
   public void addFirstTopic() throws IOException {
     addTopic();
     addProcess("migrate");
@@ -114,7 +113,7 @@ public record Deployment(Templates templates) {
     replace("main.tf", "instance     = \"twinbox\"", "instance     = module.twinbox_instance.name");
   }
 
-  /** The consumer migrates an instance of its own. Another project publishes the topic. */
+  /** Gives the consumer its own Cloud SQL instance and migration Job, for --own-database. */
   public void isolateConsumer() throws IOException {
     addInstance();
     replace("instance.tf", "\"twinbox\"", "\"%NAME%\"");
@@ -130,7 +129,7 @@ public record Deployment(Templates templates) {
         "  - ../../../%DEPLOY%/twinbox/k8s/processes/migrate\n");
   }
 
-  /** Changes a file that this command has created, and no other. */
+  /** Replaces text in a file, but only if the current command has written that file. */
   private void replace(String name, String old, String text) throws IOException {
     Path file = file(name).normalize();
     if (templates.reported().stream().map(Path::normalize).anyMatch(file::equals)) {
@@ -228,7 +227,7 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** If the file has been rearranged, this says what to do instead. */
+  /** Replaces the pattern's first match. If none exists, tells the user how to edit the file. */
   private void edit(Path file, String pattern, String replacement, String description)
       throws IOException {
     String text = Files.exists(file) ? Files.readString(file) : "";

@@ -20,13 +20,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds what kustomize and Terraform would accept, although the folder would not work. */
+/** Finds mistakes in a topic's or consumer's deployment that kustomize and Terraform accept. */
 public final class DeploymentCheck {
 
   private static final String OVERLAY = "kustomization.yaml";
   private static final String NOT_EMPTY = " *=(?! *\\[\\s*])";
 
-  /** Not one that Terraform computes. */
+  /** Matches a Terraform list of string literals, but not a computed list. */
   private static final String LITERAL_LIST = " *= *\\[((?:[\\s,]|\"[^\"$]*+\")*+)]";
 
   private static final Pattern PREFIX = Pattern.compile("(?m)^namePrefix: *['\"]?([\\w-]+)-");
@@ -35,7 +35,7 @@ public final class DeploymentCheck {
   private final String overlay;
   private final List<Finding> mistakes = new ArrayList<>();
 
-  /** Whether this checks the service on Cloud Run, which runs whatever the folder has. */
+  /** True if the check is for Cloud Run, which runs every query and handler without an overlay. */
   private final boolean isServed;
 
   private DeploymentCheck(Path folder, boolean isServed) {
@@ -64,7 +64,7 @@ public final class DeploymentCheck {
     return check.mistakes;
   }
 
-  /** Returns the account of each process that a folder runs. */
+  /** Maps each process that a folder deploys, such as dispatch, to its service account. */
   public static Map<String, String> accounts(Path folder) {
     DeploymentCheck check = new DeploymentCheck(folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
@@ -157,7 +157,7 @@ public final class DeploymentCheck {
     }
   }
 
-  /** Only warns, because Terraform may compute its inputs. */
+  /** Warns if main.tf lacks what the folder needs. It never fails, as inputs may be computed. */
   private void checkTerraform(Environment environment, String name, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
     String terraform = withoutHashComments(file);
@@ -219,7 +219,10 @@ public final class DeploymentCheck {
     }
   }
 
-  /** Totals may also read the datasets of a query in their folder. */
+  /**
+   * Reports each dataset that a query reads but main.tf does not list. The totals queries may also
+   * read the datasets that are listed for the folder's query.sql.
+   */
   private void checkDatasets(Environment environment, String entry, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
     String terraform = withoutHashComments(file);
@@ -269,7 +272,6 @@ public final class DeploymentCheck {
     return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
   }
 
-  /** Returns an empty string if the file does not exist. */
   private static String withoutHashComments(Path file) {
     return Files.isRegularFile(file) ? TopicFile.read(file).replaceAll("#.*", "") : "";
   }

@@ -19,9 +19,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A folder's setting that names a service or a dataset, so that each environment must set it.
+ * A setting that names an external service or a dataset, and so needs a value per environment.
  *
- * @param value as topic.properties has it
+ * @param value the setting's value in topic.properties
  */
 public record Destination(Path folder, String setting, String value) {
 
@@ -51,7 +51,8 @@ public record Destination(Path folder, String setting, String value) {
   }
 
   /**
-   * Whether it is a service's address that its setting's own variable would also give to another.
+   * Returns whether this setting is a service URL whose default variable, such as PROVIDER_URL,
+   * could also override another folder's URL.
    */
   boolean isSharedAmong(List<Destination> all) {
     boolean isProvider = setting.equals(Edition.PROVIDER);
@@ -61,7 +62,7 @@ public record Destination(Path folder, String setting, String value) {
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 
-  /** MAIL_URL for provider.url=${MAIL_URL}, and otherwise PROVIDER_URL. */
+  /** Returns the variable to set: MAIL_URL for provider.url=${MAIL_URL}, or else PROVIDER_URL. */
   public String variable() {
     Matcher reference = REFERENCE.matcher(value);
     return SettingNames.variable(reference.find() ? reference.group(1) : setting);

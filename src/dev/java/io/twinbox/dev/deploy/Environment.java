@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A folder such as deploy or deploy-staging, with an overlay and a Terraform configuration. It
- * inherits nothing from another one.
+ * One deployment of a project: a folder such as deploy or deploy-staging, with a kustomize overlay
+ * and a Terraform configuration. Environments inherit nothing from each other.
  */
 public record Environment(Path dir) {
 
@@ -49,7 +49,7 @@ public record Environment(Path dir) {
     return !hasCloudRun() || Files.exists(dir.resolve(Kustomization.FILE));
   }
 
-  /** The key of the folder whose migrate account owns the tables, and runs on Cloud Run. */
+  /** Returns the topic or consumer whose account owns the tables and runs the Cloud Run service. */
   public String migrateWith() {
     Path file = dir.resolve("main.tf");
     Matcher key = Pattern.compile("migrate_with *= *\"([\\w-]+)\"").matcher(withoutComments(file));
@@ -60,7 +60,10 @@ public record Environment(Path dir) {
     return key.group(1);
   }
 
-  /** Those that deploy some of the same folders. The rest are other parts of one system. */
+  /**
+   * Returns the other environments that deploy at least one of this environment's folders. A
+   * deployment with no folder in common is another part of the same system, so it is left out.
+   */
   List<Environment> others() {
     return in(Folders.above(dir)).stream()
         .filter(other -> !Folders.absolute(other.dir).equals(Folders.absolute(dir)))
@@ -72,7 +75,7 @@ public record Environment(Path dir) {
     return Stream.concat(Stream.of(this), others().stream()).toList();
   }
 
-  /** The topics and consumers that it deploys. */
+  /** Returns the topic and consumer folders that this environment deploys. */
   public List<Path> folders() {
     return hasCloudRun()
         ? Folders.in(List.of(dir.resolve("../topics").normalize()))
@@ -87,7 +90,7 @@ public record Environment(Path dir) {
             .toList();
   }
 
-  /** The variables that all its pods get. */
+  /** Returns the environment variables that every pod of this environment gets. */
   public Map<String, String> variables() {
     Kustomization overlay = new Kustomization(dir);
     List<String> lines = new ArrayList<>(overlay.environment("literals"));
@@ -110,8 +113,8 @@ public record Environment(Path dir) {
   }
 
   /**
-   * Returns what a query reads here, as DATASET or OTHER-PROJECT.DATASET, without public datasets.
-   * It is empty if a setting is missing, which other checks report.
+   * Returns the non-public datasets that a query reads in this environment, as DATASET or
+   * OTHER-PROJECT.DATASET. Returns none if a setting is missing, which other checks report.
    */
   List<String> datasets(Path query) {
     Map<String, Object> settings = new HashMap<>(variables());
@@ -136,7 +139,7 @@ public record Environment(Path dir) {
     }
   }
 
-  /** Returns the database user of a process's account, such as orders-dispatch. */
+  /** Returns the database user name for a service account such as orders-dispatch. */
   public String user(String account) {
     String user = variables().getOrDefault("SPRING_DATASOURCE_USERNAME", "");
     return user.contains(ACCOUNT)
@@ -144,7 +147,6 @@ public record Environment(Path dir) {
         : account;
   }
 
-  /** Returns an empty string if the file does not exist. */
   public static String withoutComments(Path file) {
     return Files.isRegularFile(file)
         ? TopicFile.read(file).replaceAll("#.*|(?m)(?<!\\S)//.*", "")

@@ -27,12 +27,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** Finds where one environment of a project would use what belongs to another. */
+/** Finds where one environment, such as staging, would use another environment's resources. */
 public final class EnvironmentCheck {
 
   private static final String SHARING_REMEDY = "Give each environment its own (docs/staging.md).";
 
-  /** Both environments of a pair may find the same. */
+  /** The warnings form a set, because two environments can produce the same warning. */
   private final Set<Finding> warnings = new LinkedHashSet<>();
 
   private final Set<String> notes = new LinkedHashSet<>();
@@ -76,7 +76,10 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** The transformers of an environment have run before an overlay changes its variables. */
+  /**
+   * Warns of overlays that extend an environment and change its Google project. They keep the
+   * base's accounts and image, because kustomize runs the base's transformers first.
+   */
   private void findOverlays(Path dir, List<Environment> all, int depth) {
     Path file = dir.resolve(Kustomization.FILE);
     for (Environment base : all) {
@@ -121,7 +124,7 @@ public final class EnvironmentCheck {
                 .filter(name -> !other.variables().get(name).isEmpty())
                 .forEach(missing::add));
     missing.removeIf(name -> !variables.getOrDefault(name, "").isEmpty());
-    // To set these would be the mistake.
+    // Do not ask the user to set a variable that would override the URLs of several services.
     destinations.stream()
         .filter(used -> used.isSharedAmong(destinations))
         .forEach(used -> missing.remove(used.variable()));
@@ -138,7 +141,7 @@ public final class EnvironmentCheck {
     destinations.forEach(used -> checkCloudRun(one, used));
   }
 
-  /** Finds where one variable would give several folders the same address or dataset. */
+  /** Warns if one environment variable would override the URL or dataset of several folders. */
   private void findSharedVariables(Environment one) {
     List<Destination> all = destinations(one);
     boolean isAlone = one.others().isEmpty();
@@ -177,7 +180,7 @@ public final class EnvironmentCheck {
                 .formatted(used.setting(), own));
   }
 
-  /** Such a job does not get the variables of the pods. */
+  /** Warns if a Cloud Run job lacks a dataset variable. Jobs do not get the pods' variables. */
   private void checkCloudRun(Environment one, Destination used) {
     for (Path job : Folders.list(one.dir(), "*.y*ml")) {
       if (withoutComments(job).contains("run.googleapis.com")
@@ -189,7 +192,7 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** Finds addresses and Google projects that no environment can change. */
+  /** Warns of URLs and Google projects that are hard-coded in routes and queries. */
   private void findFixedNames(Path folder) {
     for (Path route : Folders.list(folder, "*.camel.yaml")) {
       for (String step :
@@ -200,7 +203,7 @@ public final class EnvironmentCheck {
     for (Path query : Destination.queries(folder)) {
       String sql = TopicFile.read(query).replaceAll("\\{\\{[\\w.-]+}}", "SETTING");
       for (TableName table : new QueryTables(sql).all()) {
-        // The id of a project has no capitals.
+        // Warn only of literal project ids. They are lower case, unlike the placeholder SETTING.
         if (table.project().matches("(?!bigquery-public-data)[a-z0-9.-]+")
             && !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA")) {
           warn(
@@ -213,7 +216,7 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** A line that is commented out shows that the folder is left out on purpose. */
+  /** Warns of folders that only the other environment deploys, unless they are commented out. */
   private void findMissingFolders(Environment one, Environment other) {
     Path file = one.dir().resolve(Kustomization.FILE);
     for (Path folder : other.folders()) {
@@ -229,7 +232,7 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** Environments may share an image. */
+  /** Warns of uses of another environment's Google project. Sharing an image is allowed. */
   private void findProjectOf(Environment other, Environment one) {
     String project = other.googleProject();
     if (project.isEmpty() || project.equals(one.googleProject())) {
@@ -255,7 +258,7 @@ public final class EnvironmentCheck {
     same.entrySet().retainAll(other.variables().entrySet());
     for (String name :
         List.of(Environment.PROJECT, "CLOUD_SQL_INSTANCE", "SPRING_DATASOURCE_URL")) {
-      // At 127.0.0.1, each pod has a proxy of its own.
+      // Equal localhost URLs are fine, because each pod has its own Cloud SQL proxy.
       if (same.containsKey(name) && !same.get(name).matches(".*//(127\\.0\\.0\\.1|localhost).*")) {
         warn(
             one.dir().resolve("environment.properties"),
@@ -272,7 +275,8 @@ public final class EnvironmentCheck {
               .formatted(one, other),
           SHARING_REMEDY);
     }
-    // These may be right: Stripe has one address for tests and real payments.
+    // Shared URLs, topics and datasets get only a note, because sharing can be correct. For
+    // example, Stripe has one URL for test and live payments.
     Set<String> shared =
         new TreeSet<>(find("\"(projects/[^\"$]+|[\\w-]+\\.[a-zA-Z_]\\w*)\"", terraform(one)));
     shared.removeIf(name -> !terraform(other).contains(name));
@@ -286,7 +290,7 @@ public final class EnvironmentCheck {
                 "%s and %s share %s. Make sure that this is intended".formatted(one, other, name)));
   }
 
-  /** Returns what identifies its state: the place in a backend, and the lineage of a local file. */
+  /** Returns what identifies the Terraform state: its backend location or local file's lineage. */
   private static List<String> states(Environment one) {
     List<String> states =
         new ArrayList<>(
@@ -318,9 +322,7 @@ public final class EnvironmentCheck {
     return Pattern.compile(pattern).matcher(text).results().map(MatchResult::group).toList();
   }
 
-  /**
-   * @param at a text in the line to report
-   */
+  /** Adds a warning for the first line of the file that contains the text {@code at}. */
   private void warn(Path file, String at, String problem, String remedy) {
     warnings.add(finding(file, at, problem, remedy));
   }

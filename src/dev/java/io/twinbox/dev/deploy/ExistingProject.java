@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Adds Cloud Run or Kubernetes to a project that has the other deployment, or none. */
+/** Adds a Cloud Run or Kubernetes deployment to a project that already has topics. */
 public final class ExistingProject {
 
   private final Map<Path, Deployment> folders = new LinkedHashMap<>();
@@ -28,7 +28,7 @@ public final class ExistingProject {
           path.getNameCount() == 1
               || (path.getNameCount() == 2 && folders.containsKey(dir.getParent())),
           dir + " is not a topic, or a consumer directly inside a topic's folder. Move it.");
-      // Fails now, before anything is written.
+      // Read the settings now, so that a mistake in them fails before any file is written.
       TopicSettings.read(dir, Map.of()).getRequiredProperty("topic.name");
       String consumer = path.getNameCount() == 1 ? null : Folders.name(dir);
       String topic = path.getName(0).toString();
@@ -36,7 +36,7 @@ public final class ExistingProject {
     }
   }
 
-  /** Returns the deployment of the first topic. */
+  /** Writes the files for Cloud Run or Kubernetes, and returns the first topic's deployment. */
   public Deployment add(boolean cloudRun, String googleProject, String region) throws IOException {
     Deployment first = folders.values().iterator().next();
     Environment environment = new Environment(shared.deployDir());

@@ -7,12 +7,12 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.FileSystemUtils;
 
-/** A project's copy of Twinbox's manifests and Terraform module, so that it deploys on its own. */
+/** The copy of Twinbox's manifests and Terraform module that makes a project self-contained. */
 public record SharedFiles(Path project) {
 
   private static final String SOURCE = "io/twinbox/dev/shared/";
 
-  /** The folder with the project's overlay and main.tf. A service may have a deploy of its own. */
+  /** Returns the folder deploy, or deploy-twinbox if the repository uses deploy for other files. */
   public Path deployDir() {
     Path deploy = project.resolve("deploy");
     boolean isTaken = Files.exists(deploy) && !isCopy(deploy.resolve("twinbox"));
@@ -32,7 +32,7 @@ public record SharedFiles(Path project) {
     return Files.isDirectory(dir.resolve("k8s/processes"));
   }
 
-  /** Writes them, instead of those of another version. */
+  /** Writes this version's manifests and Terraform module, replacing any earlier copy. */
   public void write() throws IOException {
     Path dir = dir();
     if (exist()) {

@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 
 /**
- * Writes the first files of a project, a topic and a consumer. It never replaces a file.
+ * Writes the initial files of a project, a topic and a consumer. It never replaces a file.
  *
- * @param consumer null for a topic alone
- * @param reported the files that the output has named
+ * @param consumer the consumer's name, or null to create only a topic
+ * @param reported the files that have already been printed as created or changed
  */
 public record Templates(
     Path project, String topic, String consumer, PrintWriter out, Set<Path> reported) {
@@ -32,16 +32,16 @@ public record Templates(
   private static final Pattern TOKEN =
       Pattern.compile("%(TOPIC|CONSUMER|SOURCE|TABLE|NAME|DEPLOY|SCHEMA|URL|FOLDER)%");
 
-  /** With it, an editor completes and checks routes. */
+  /** The URL of Camel's JSON schema, which editors use to complete and validate routes. */
   private static final String SCHEMA =
       "https://raw.githubusercontent.com/apache/camel/camel-%s/dsl/camel-yaml-dsl/camel-yaml-dsl/src/generated/resources/schema/camelYamlDsl.json"
           .formatted(CamelContext.class.getPackage().getImplementationVersion());
 
-  /** A service account has 30 characters, of which -maintain takes 9. */
+  /** A service account's name has at most 30 characters, and the suffix -maintain takes 9. */
   private static final int MAX_PREFIX_LENGTH = 21;
 
   public Templates {
-    // Pub/Sub allows more, but these are also parts of the names of Google's service accounts.
+    // Validate names more strictly than Pub/Sub, because they become part of service account names.
     for (String name : new String[] {topic, consumer}) {
       if (name != null && !name.matches("(?!goog)[a-z][a-z0-9-]{1,19}[a-z0-9]")) {
         throw new IllegalArgumentException(
@@ -64,13 +64,13 @@ public record Templates(
   }
 
   public void writeProject() throws IOException {
-    // A service's repository has its own.
+    // If the repository already has a README, write Twinbox's README into the folder topics.
     write(
         "README.md",
         Files.exists(project.resolve("README.md"))
             ? project.resolve("topics/README.md")
             : project.resolve("README.md"));
-    // GitHub runs only the workflows at the top of a repository, which may have several projects.
+    // GitHub runs only workflows at the repository's root, so write one there for each project.
     Path top = Folders.absolute(project).relativize(repository());
     String suffix = pathInRepository().substring(1).replaceAll("[^\\p{L}\\d]+", "-");
     write(
@@ -86,7 +86,7 @@ public record Templates(
     return Folders.repository(project).orElse(Folders.absolute(project));
   }
 
-  /** Such as ./services/events, or just a dot. */
+  /** Returns the project's path in its repository, such as ./services/events, or a dot. */
   private String pathInRepository() {
     return Path.of(".").resolve(repository().relativize(Folders.absolute(project))).toString();
   }
@@ -104,11 +104,14 @@ public record Templates(
     writeQueryTest();
   }
 
-  /** Also in a topic of an earlier edition, where the query would start in 1970. */
+  /**
+   * Makes topic.properties ask for the query's start time. Also sets twinbox.edition if it is
+   * missing, because without an edition the query would start in 1970.
+   */
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    // Edition 0.9 would change how a handler in this folder behaves.
+    // Use edition 0.7 if the folder has a handler, because 0.9 would change how it behaves.
     String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_9;
     String edition =
         settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=" + version + "\n";
@@ -125,7 +128,7 @@ public record Templates(
     writeQueryTest();
   }
 
-  /** That test would fail with edited files, or on a machine without the local BigQuery. */
+  /** Writes query.test.yaml only if it can pass: the SQL is unedited and local BigQuery runs. */
   private void writeQueryTest() throws IOException {
     if (consumer != null
         && LocalBigQuery.MISSING == null
@@ -177,7 +180,7 @@ public record Templates(
         .replaceAll(token -> Matcher.quoteReplacement(values.get(token.group(1))));
   }
 
-  /** Begins the names of a consumer's workloads and accounts. */
+  /** Shortens a consumer's name to fit as the prefix of its workloads and service accounts. */
   static String prefix(String name) {
     return name.length() <= MAX_PREFIX_LENGTH
         ? name

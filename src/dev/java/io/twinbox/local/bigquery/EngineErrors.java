@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tells a mistake in a query from what BigQuery has and ZetaSQL lacks. */
+/** Distinguishes mistakes in a query from BigQuery features that the local ZetaSQL engine lacks. */
 final class EngineErrors {
 
-  /** BigQuery's own functions. Any other unknown name without a dataset is a mistake. */
+  /** BigQuery functions that ZetaSQL lacks. Any other unknown, unqualified name is a mistake. */
   private static final String FUNCTIONS =
       "MAX_BY|MIN_BY|CONTAINS_SUBSTR|COLLATE|SEARCH|TEXT_ANALYZE|BAG_OF_WORDS|TF_IDF|JSON_FLATTEN|AGG"
           + "|ST_REGIONSTATS|APPENDS|CHANGES|GAP_FILL|RANGE_SESSIONIZE|VECTOR_SEARCH|VECTOR_INDEX\\w*"
           + "|EXTERNAL_QUERY|EXTERNAL_OBJECT_TRANSFORM|GRAPH_EXPAND|DLP_\\w+";
 
-  /** Errors, with what is then lacking. */
+  /** Maps patterns of ZetaSQL error messages to the name of the unsupported feature. */
   private static final List<Map.Entry<String, String>> MISSING_FEATURES =
       List.of(
           Map.entry(
@@ -34,7 +34,7 @@ final class EngineErrors {
           Map.entry("(Multi-level aggregation|Collation).* not (yet )?supported.*", "$1"),
           Map.entry(".*SELECT WITH.* (DIFFERENTIAL_PRIVACY)", "$1"));
 
-  /** Syntax that is newer than ZetaSQL, by its name. */
+  /** The names and patterns of BigQuery syntax that the bundled ZetaSQL cannot parse yet. */
   private static final List<Map.Entry<String, String>> SYNTAX =
       List.of(
           Map.entry("MATCH_RECOGNIZE", "\\bMATCH_RECOGNIZE\\b"),

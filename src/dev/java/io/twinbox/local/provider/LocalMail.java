@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Takes mails as Resend, Postmark and SendGrid do, and shows them instead of sending them. */
+/** Imitates the APIs of Resend, Postmark and SendGrid, and shows emails instead of sending them. */
 final class LocalMail {
 
   static final String PAGE = "/mails";
@@ -39,7 +39,7 @@ final class LocalMail {
     };
   }
 
-  /** The newest mails. Each is in a frame that runs no scripts. */
+  /** Renders the newest emails as a web page, each in a sandboxed frame that runs no scripts. */
   synchronized Answer page() {
     StringBuilder page = new StringBuilder("<!DOCTYPE html><title>Mails</title>");
     for (int i = mails.size() - 1; i >= Math.max(0, mails.size() - MAX_SHOWN); i--) {
@@ -64,7 +64,7 @@ final class LocalMail {
     return html.isEmpty() ? "<pre>" + htmlEscape(field(mail, "text", "TextBody", "value")) : html;
   }
 
-  /** Returns the first of these fields that the mail has, at any depth. */
+  /** Returns the value of the first given field name that occurs anywhere in the email's JSON. */
   private static String field(JsonNode mail, String... names) {
     for (String name : names) {
       JsonNode value = mail.findValue(name);

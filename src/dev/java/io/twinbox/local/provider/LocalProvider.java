@@ -30,14 +30,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A payment provider that charges once for each Idempotency-Key, and answers a repeated request as
- * it did the first. It speaks {@link LocalStripe Stripe's API}, and {@link LocalMail shows mails}.
- * Any other path takes JSON with a {@code total}, or a form with an {@code amount} in cents.
+ * A stand-in payment provider that charges once per Idempotency-Key, and repeats its first response
+ * for a repeated key. It imitates {@link LocalStripe Stripe} and {@link LocalMail email services}.
+ * Any other path accepts JSON with a {@code total}, or a form with an {@code amount} in cents.
  */
 public final class LocalProvider implements AutoCloseable {
 
   static {
-    // Otherwise each answer waits 40 ms for the client to confirm its headers.
+    // Without TCP_NODELAY, each response waits 40 ms for the client to acknowledge its headers.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
@@ -49,7 +49,7 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /** What the provider answers, and whether it has charged. */
+  /** An HTTP response of the stand-in provider. */
   public record Answer(int status, String body, Map<String, String> headers) {
 
     public Answer(int status, String body) {
@@ -120,7 +120,7 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /** The calls that were carried out or declined, as call-settle takes them. */
+  /** Returns the made or declined calls as CSV, in the format that {@code call-settle} reads. */
   private String export() {
     return answers.entrySet().stream()
         .filter(call -> call.getValue().status < 300 || call.getValue().status == 402)
@@ -138,7 +138,7 @@ public final class LocalProvider implements AutoCloseable {
     }
     String key = Objects.requireNonNullElseGet(request.key(), () -> "none " + requests.size());
     if (LocalMail.PATHS.contains(request.path())) {
-      // The others know no idempotency keys.
+      // Deduplicate only Resend's requests. Postmark and SendGrid have no idempotency keys.
       return request.path().equals(LocalMail.RESEND)
           ? answers.computeIfAbsent(key, unknown -> mails.send(request))
           : mails.send(request);
@@ -193,7 +193,7 @@ public final class LocalProvider implements AutoCloseable {
       http.sendResponseHeaders(answer.status, body.length);
       http.getResponseBody().write(body);
     } catch (IOException e) {
-      // The caller has gone.
+      // The client has disconnected, so drop the response.
     }
   }
 
@@ -201,7 +201,7 @@ public final class LocalProvider implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Has the provider answer requests without charging, where the function returns an answer. */
+  /** Injects a fault: if the function returns a response, it is sent and nothing is charged. */
   public void answerWith(Function<Request, Answer> newFault) {
     fault = newFault;
   }
@@ -214,12 +214,12 @@ public final class LocalProvider implements AutoCloseable {
     delay = newDelay;
   }
 
-  /** Has the provider close this share of the connections after it has charged. */
+  /** Makes the provider charge, but disconnect without responding, for this share of requests. */
   public void loseAnswers(double share) {
     lostAnswers = share;
   }
 
-  /** Charges as always, but answers nobody until {@link #release}. */
+  /** Withholds all responses until {@link #release} is called. Requests are still charged. */
   public void hold() {
     isHolding = true;
   }
@@ -231,7 +231,6 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /** Forgets all requests and faults. */
   public void reset() {
     release();
     answers.clear();
@@ -246,12 +245,11 @@ public final class LocalProvider implements AutoCloseable {
     lostAnswers = 0;
   }
 
-  /** What customers have been charged, one amount for each charge. */
   public List<BigDecimal> charges() {
     return List.copyOf(charges);
   }
 
-  /** Says how much has been charged, refunded and mailed, if anything has. */
+  /** Returns a line with the totals of charges, refunds and emails, or empty if there are none. */
   public Optional<String> summary() {
     List<String> parts = new ArrayList<>();
     if (!charges.isEmpty()) {

@@ -7,12 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Stripe's {@code POST /v1/refunds}. It never pays back more than a payment has left. */
+/** Imitates Stripe's {@code POST /v1/refunds}. Refunds cannot exceed the amount that was paid. */
 final class LocalRefunds {
 
   static final String PATH = "/v1/refunds";
 
-  /** The status of a refund, by Stripe's test card. Here, it never changes. */
+  /** Maps Stripe's test cards to the status of their refunds. The stand-in never updates it. */
   private static final Map<String, String> STATUS =
       Map.of("pm_card_pendingRefund", "pending", "pm_card_refundFail", "failed");
 

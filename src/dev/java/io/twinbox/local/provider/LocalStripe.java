@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Stripe's {@code POST /v1/payment_intents}, as far as a payment with a saved card needs it. */
+/** Imitates the part of Stripe's {@code POST /v1/payment_intents} that charges a saved card. */
 public final class LocalStripe {
 
   static final String PATH = "/v1/payment_intents";
@@ -40,7 +40,7 @@ public final class LocalStripe {
     return fields;
   }
 
-  /** Returns null if the request is valid. Stripe does not keep these responses for their key. */
+  /** Returns a validation error, or null. Stripe does not cache such errors by idempotency key. */
   static Answer reject(Request request) {
     if (!request.headers().getOrDefault("authorization", "").startsWith("Bearer ")) {
       return error(401, "invalid_request_error", "secret_key_required");
@@ -58,7 +58,7 @@ public final class LocalStripe {
         : error(400, "invalid_request_error", "parameter_invalid_integer");
   }
 
-  /** As in Stripe's tests, "Declined" or "processing" in the method's name decides the result. */
+  /** Charges the amount, unless the test payment method's name has "Declined" or "processing". */
   static Answer pay(Request request, int number, Consumer<BigDecimal> charge) {
     Map<String, String> form = form(request);
     String intent =

@@ -44,8 +44,8 @@ import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 
 /**
- * The rows of a table, as a spreadsheet saves them. The table's columns show which line is the
- * header, and which character separates the values.
+ * Reads a table's rows from a CSV file that a spreadsheet has saved. The header line and the
+ * separator are detected by looking for the table's column names.
  */
 final class CsvFile {
 
@@ -61,7 +61,7 @@ final class CsvFile {
   private final List<JsonNode> columns;
   private final Map<String, JsonNode> byName = new HashMap<>();
 
-  /** The positions of the columns that the table does not have. */
+  /** The positions of the CSV columns that are not in the table's schema. */
   private final Set<Integer> unknownColumns = new HashSet<>();
 
   private char separator;
@@ -91,7 +91,7 @@ final class CsvFile {
     }
   }
 
-  /** "Order ID" is order_id. */
+  /** Reduces a column name to lower-case letters and digits, so "Order ID" matches order_id. */
   private static String normalize(String name) {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]", "");
   }
@@ -137,9 +137,9 @@ final class CsvFile {
   }
 
   /**
-   * A total has its label and otherwise only numbers. Because a customer may be called Total too,
-   * it must also lack a value that all other lines have, or be their sum. Without a label, it must
-   * do both.
+   * Returns whether a line is a spreadsheet's total: a label such as "Total", followed only by
+   * numbers. A customer may be named Total too, so the line must also lack a value that all other
+   * lines have, or be their sum. A last line without a label must meet both conditions.
    */
   private static boolean isTotal(
       CSVRecord record, List<JsonNode> order, Collection<CSVRecord> all) {
@@ -189,7 +189,6 @@ final class CsvFile {
                     == 0);
   }
 
-  /** Is 0 if the text is not a number. */
   private static BigDecimal number(String text, String point) {
     String plain = text.replaceAll("[^-\\d" + point + "]", "").replace(point, ".");
     return plain.matches("-?\\d+(\\.\\d+)?") ? new BigDecimal(plain) : BigDecimal.ZERO;
@@ -199,7 +198,7 @@ final class CsvFile {
     return i < record.size() ? record.get(i).strip() : "";
   }
 
-  /** A title may come before it. */
+  /** Finds the header and the separator in the first 20 lines, because a title may come first. */
   private void findHeader() {
     long most = 0;
     for (int i = 0; i < Math.min(lines.size(), 20); i++) {
@@ -221,7 +220,7 @@ final class CsvFile {
     }
   }
 
-  /** Returns the column at each position: null where the header is empty or unknown. */
+  /** Returns the table's column for each header cell, or null for an empty or unknown cell. */
   private List<JsonNode> readHeader(CSVRecord record) {
     List<JsonNode> order = new ArrayList<>();
     for (String name : record) {
@@ -244,7 +243,7 @@ final class CsvFile {
     return order;
   }
 
-  /** Whether a name is much like that of a column that the header lacks. */
+  /** Returns whether the name resembles a table column that is missing from the CSV header. */
   private boolean isMisspelled(String name, CSVRecord header) {
     List<String> present = header.stream().map(CsvFile::normalize).toList();
     return !normalize(name).isEmpty()

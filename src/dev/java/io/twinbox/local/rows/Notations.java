@@ -19,14 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts the cells of a CSV file to BigQuery's notation. A file has one way to write numbers and
- * one to write dates. If two fit all its cells and disagree about one, it is rejected.
+ * Converts CSV cells to BigQuery's formats. A file must use one number format and one date format.
+ * The file is rejected as ambiguous if two formats fit all cells but give different values.
  *
- * @param separator between the file's values
+ * @param separator the character between the file's values
  */
 record Notations(Path file, char separator) {
 
-  /** A value that is not empty, and the row that it goes into. */
+  /** A non-empty CSV cell, with the JSON row that receives its converted value. */
   record Cell(ObjectNode row, int line, JsonNode column, String text) {
 
     String name() {
@@ -69,7 +69,7 @@ record Notations(Path file, char separator) {
         cell.row.set(cell.name(), json(cell));
       }
     }
-    // In a file that is otherwise written as BigQuery exports it, 1.250 is not a thousand.
+    // If the file looks like a BigQuery export, read the dot in 1.250 as a decimal point.
     boolean hasDecimalPoints =
         separator == ','
             && times.stream().allMatch(cell -> cell.plain().matches("\\d{4}-.*|\\d\\d:.*"))
@@ -87,7 +87,7 @@ record Notations(Path file, char separator) {
         "Write dates such as 2026-12-31, and times such as 2026-12-31 23:59:00.");
   }
 
-  /** A notation returns null for a cell that does not fit it. */
+  /** Converts the cells with the parser that fits them all. A parser returns null on a mismatch. */
   private void convert(
       List<Cell> cells, Function<Cell, String> one, Function<Cell, String> other, String remedy) {
     List<Function<Cell, String>> fitting = new ArrayList<>(List.of(one, other));
@@ -111,7 +111,7 @@ record Notations(Path file, char separator) {
   private static String number(Cell cell, char decimal, char thousands) {
     String text = cell.plain().replaceAll(" ?\\p{Sc} ?", "").replace('\u2212', '-');
     String group = "[ '\u2019" + thousands + "]";
-    // A spreadsheet shows a long id as 1.23457E+11, and saves it without the other digits.
+    // Reject exponents in integers: a spreadsheet saves a long id as 1.23457E+11, losing digits.
     String exponent = cell.is(INTEGERS) ? "" : "([eE][-+]?\\d{1,3})?";
     if (!text.matches(
         "[-+]?(?=.?\\d)(\\d*|[1-9]\\d{0,2}(%s\\d{3})+)([%s]\\d*)?%s"
@@ -177,7 +177,6 @@ record Notations(Path file, char separator) {
     return text.matches("(?i)no|n|f|falsch|faux") ? "false" : text;
   }
 
-  /** Records and lists are written as JSON. */
   private JsonNode json(Cell cell) {
     try {
       return JSON.readTree(cell.text);

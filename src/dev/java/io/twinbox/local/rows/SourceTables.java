@@ -35,10 +35,8 @@ public final class SourceTables {
 
   private static final String SCHEMA = ".schema.json";
 
-  /** How the name of a file with rows ends. */
   public static final String ROWS = "(?i:\\.(csv|tsv|json|jsonl|ndjson))";
 
-  /** An object in a file. */
   record Row(int line, JsonNode values) {}
 
   private final LocalBigQuery bigQuery;
@@ -53,10 +51,10 @@ public final class SourceTables {
   }
 
   /**
-   * Several topics may read one table. A row that each of their folders has counts once.
+   * Loads the folders' tables. A row that several folders have for one table is loaded once.
    *
-   * @param folders those that have a query
-   * @param notes is told what is left out, and where folders disagree
+   * @param folders the topic folders that have a query
+   * @param notes receives a note for each skipped line or column, and if the folders' rows differ
    */
   public static void load(List<Path> folders, LocalBigQuery bigQuery, Consumer<String> notes) {
     SourceTables tables = new SourceTables(bigQuery, notes);
@@ -93,7 +91,7 @@ public final class SourceTables {
       return new QueryTables(new QueryText(query, TopicSettings.read(folder, Map.of())).toString())
           .all();
     } catch (StartupException e) {
-      // Whatever runs the query reports it.
+      // Ignore an invalid query here, because the command that runs the query reports it.
       return List.of();
     }
   }
@@ -115,7 +113,7 @@ public final class SourceTables {
     }
   }
 
-  /** Adds the rows of one folder that no earlier one has. */
+  /** Appends a folder's rows to the table, except for rows already loaded from another folder. */
   private void append(String table, List<Path> files) {
     List<JsonNode> columns = schemas.get(table);
     String name = TableName.of(table).table();
@@ -154,12 +152,12 @@ public final class SourceTables {
     }
   }
 
-  /** With its project, if the name has one. */
+  /** Returns the dataset part of a table's name, including the Google project if there is one. */
   private static String dataset(String table) {
     return table.replaceFirst("[.:][^.:]*$", "");
   }
 
-  /** Reads a list of objects, or one object after the other. */
+  /** Reads rows from a JSON array of objects, or from newline-delimited JSON. */
   private static List<Row> readJson(Path file) {
     List<Row> rows = new ArrayList<>();
     try (JsonParser json = LocalBigQuery.JSON.createParser(TopicFile.read(file))) {

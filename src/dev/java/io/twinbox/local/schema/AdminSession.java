@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** One transaction of an administrator in a real database. Closing it rolls back. */
+/** An administrator's transaction in a deployed database. Closing without a commit rolls back. */
 public final class AdminSession implements AutoCloseable {
 
-  /** Rather fail than keep handlers and services waiting behind a lock. */
+  /** Sets short timeouts, so that this session's locks cannot block production for long. */
   private static final String SETTINGS =
       "RESET ROLE; RESET ALL; SET lock_timeout = '5s'; SET statement_timeout = '30s'";
 
@@ -47,7 +47,6 @@ public final class AdminSession implements AutoCloseable {
           NOT_GRANTED,
           NO_RIGHT);
 
-  /** A statement has tried to create something that exists. */
   private static final class ExistsException extends IllegalStateException {
     ExistsException(String message) {
       super(message);
@@ -58,19 +57,19 @@ public final class AdminSession implements AutoCloseable {
   private final JdbcTemplate jdbc;
   private final PsqlScript tables = new PsqlScript(List.of(), "");
 
-  /** Asks for the password if the server wants one, and none is given. */
+  /** Connects, and prompts for a password if the server requires one and none was given. */
   public AdminSession(String url) throws SQLException {
     connection = connect(ServerUrl.parse(url, "The database"), new Properties());
     jdbc = ThrowawayDatabase.jdbc(connection);
     connection.setAutoCommit(false);
-    // What others create or drop meanwhile is then not taken for the work of a file.
+    // Use one snapshot, so that other sessions' DDL is not mistaken for a script's effect.
     connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
     jdbc.execute(SETTINGS);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // It can be null in Java 17 and 21.
+  @SuppressWarnings("SystemConsoleNull") // System.console() can be null in Java 17 and 21.
   private static Connection connect(ServerUrl url, Properties login) {
-    // As in psql, the server gets each statement in one piece.
+    // Stop the driver from splitting statements, so that the server gets them as psql sends them.
     login.setProperty("preferQueryMode", "extendedForPrepared");
     try {
       return DriverManager.getConnection(url.address() + url.database() + url.parameters(), login);
@@ -81,7 +80,7 @@ public final class AdminSession implements AutoCloseable {
         login.setProperty("password", password == null ? "" : new String(password));
         return connect(url, login);
       }
-      // Without its cause, which may quote the password.
+      // Do not chain the driver's exception, because its message may contain the password.
       String problem =
           "Cannot connect: %s%nCheck the URL, the password or PGPASSWORD, and that the Auth Proxy is running."
               .formatted(e.getMessage().replace(url.parameters(), ""));
@@ -95,9 +94,7 @@ public final class AdminSession implements AutoCloseable {
     return connection.getCatalog();
   }
 
-  /**
-   * @param processes the process of each user, such as consume
-   */
+  /** Grants each user (a key of the map) the role of its process (the value, such as consume). */
   public void grantRoles(Map<String, String> processes) {
     String[] users = processes.keySet().toArray(String[]::new);
     List<String> missing =
@@ -119,7 +116,7 @@ public final class AdminSession implements AutoCloseable {
         .forEach(grant -> execute(grant, grant));
   }
 
-  /** Runs a business-tables.sql, and undoes it unless it has only added new, empty tables. */
+  /** Runs a business-tables.sql. Skips or rejects a file that does more than add empty tables. */
   public String createTables(Path file) throws SQLException {
     Set<String> before = objects();
     long rows = rowsWritten();
@@ -153,7 +150,7 @@ public final class AdminSession implements AutoCloseable {
     return "Ran " + file;
   }
 
-  /** Runs a business-grants.sql. What it has created before, such as a policy, stays as it is. */
+  /** Runs a business-grants.sql, and skips statements whose object, such as a policy, exists. */
   public String grantRights(Path file, String consumer) throws SQLException {
     StringBuilder report = new StringBuilder("Ran " + file);
     for (Step step : Iterables.concat(new PsqlScript(List.of(file), consumer).sessions)) {
@@ -169,7 +166,10 @@ public final class AdminSession implements AutoCloseable {
     return report.toString();
   }
 
-  /** Only their owner can give the roles rights on Twinbox's tables. This role is the newest. */
+  /**
+   * Returns whether the newest role, twinbox_reconcile, lacks access to Twinbox's tables. Only the
+   * migration Job can grant that access, because it owns the tables.
+   */
   public boolean needsMigrate() {
     return Boolean.FALSE.equals(
         jdbc.queryForObject(
@@ -196,7 +196,7 @@ public final class AdminSession implements AutoCloseable {
     }
   }
 
-  /** PostgreSQL only warns if a GRANT has no effect, or if IF NOT EXISTS has found a table. */
+  /** Runs a statement. Treats the warnings "not granted" and "table exists" as errors. */
   private void execute(String sql, String place) {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.flywaydb.core.api.MigrationVersion;
 
-/** A folder of migrations that have Flyway's names. */
+/** Orders a folder of SQL migrations that follow Flyway's naming convention. */
 final class FlywayFolder {
 
   private FlywayFolder() {}
@@ -18,7 +18,7 @@ final class FlywayFolder {
   /**
    * Returns the files that Flyway would run on an empty database.
    *
-   * @param place the file and line that include the folder
+   * @param place the file and line of the include command, for error messages
    */
   static List<Path> inOrder(Path folder, String place) {
     List<Path> files = Includes.files(folder).toList();
@@ -54,7 +54,6 @@ final class FlywayFolder {
     return versions;
   }
 
-  /** In the order of their descriptions. */
   private static List<Path> named(List<Path> files, String name) {
     return files.stream()
         .filter(file -> Folders.name(file).matches(name + "\\.sql"))

@@ -24,7 +24,7 @@ import org.postgresql.core.TransactionState;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Runs a team's statements, which were written for another server, in a throwaway database. */
+/** Runs a team's schema scripts or dumps in a throwaway database, and adapts them as needed. */
 final class Loader {
 
   private static final String NAME = "(\"[^\"]+\"|[^ ;']+)";
@@ -32,8 +32,8 @@ final class Loader {
       SqlResources.read("io/twinbox/local/schema/server-state.sql");
 
   /**
-   * They concern the original database, its users and its replicas, or an encoding that the file
-   * has lost.
+   * Matches the statements of a dump that are skipped, because they concern the original database,
+   * its users or its replicas, or set an encoding although the file is already decoded.
    */
   private static final Pattern SKIPPED =
       pattern(
@@ -41,7 +41,7 @@ final class Loader {
               + "|SET (SESSION |LOCAL )?(ROLE|SESSION AUTHORIZATION|AUTHORIZATION|client_encoding)\\b"
               + "|SELECT (\\* FROM )?(pg_catalog\\.)?pg_create_logical_replication_slot\\b");
 
-  /** Skipped, too, except on a shared server, where they are refused. */
+  /** Statements that reach beyond the database. They are skipped, or refused on a shared server. */
   private static final Pattern OUTSIDE_DATABASE =
       pattern("DROP DATABASE |(CREATE|ALTER|DROP|COMMENT ON) SUBSCRIPTION ");
 
@@ -61,19 +61,19 @@ final class Loader {
       pattern(
           "(CREATE (UNIQUE )?|DROP )INDEX CONCURRENTLY|ALTER TABLE .* CONCURRENTLY$|REINDEX|VACUUM|CLUSTER");
 
-  /** Their effect on the server cannot be rolled back. */
+  /** Matches statements whose effect on the server cannot be rolled back. */
   private static final Pattern IRREVERSIBLE =
       pattern(
           "(PREPARE TRANSACTION|\\w+ PREPARED|COPY .* (PROGRAM|TO) ')|(SELECT|DO) .*\\bpg_(terminate_backend|cancel_backend"
               + "|reload_conf|promote|stat_reset_shared|(drop|create_physical)_replication_slot) ?\\(");
 
-  /** Statements whose failure changes nothing that a handler sees, with PostgreSQL's error code. */
+  /** Matches "SQLSTATE statement" for failures that are ignored as they cannot affect a handler. */
   private static final Pattern IGNORABLE_ERRORS =
       pattern(
           "42710 CREATE (ROLE|GROUP|USER(?! MAPPING)) |42P06 CREATE SCHEMA |42704 SET |22023 SET default_tablespace"
               + "|42501 (COMMENT ON|ALTER DEFAULT PRIVILEGES|CREATE (ROLE|GROUP|USER(?! MAPPING))) ");
 
-  /** Errors of statements that need a commit before them, or cannot run in a transaction. */
+  /** SQLSTATEs of statements that need a preceding commit, or cannot run in a transaction. */
   private static final Set<String> NEEDS_COMMIT =
       Set.of("25001", "2D000", "55P04", "55006", "53200");
 
@@ -86,7 +86,6 @@ final class Loader {
     this.database = database;
   }
 
-  /** A statement that PostgreSQL has rejected. */
   private static final class RejectedException extends IllegalArgumentException {
     final String state;
 
@@ -97,10 +96,10 @@ final class Loader {
   }
 
   /**
-   * Runs the steps in one transaction if they allow it, as Flyway does, and otherwise commits each,
-   * as psql does.
+   * Runs the statements in one transaction if possible, as Flyway does. If that is not possible,
+   * commits each statement separately, as psql does.
    *
-   * @throws IllegalArgumentException with the file and line of a mistake
+   * @throws IllegalArgumentException with the file and line of a failed statement
    */
   void run(List<Step> steps) {
     try {
@@ -110,7 +109,7 @@ final class Loader {
     }
   }
 
-  /** Commits each step, and goes on after one that PostgreSQL rejects. */
+  /** Commits each statement separately. Reports a rejected statement and continues. */
   void runEach(List<Step> steps, Consumer<String> mistakes) {
     if (steps.isEmpty()) {
       return;
@@ -137,7 +136,7 @@ final class Loader {
       session = connection;
       execute(together ? "BEGIN" : "");
       steps.forEach(this::runAdapted);
-      // It fails if a deferred constraint does.
+      // A deferred constraint can fail the COMMIT, so report its error at the last statement.
       runAdapted(steps.get(steps.size() - 1).with("COMMIT"));
       return;
     } catch (RejectedException e) {
@@ -154,7 +153,7 @@ final class Loader {
     if (setting.matches()) {
       runWithRoles(step.with("ALTER DATABASE %s %s".formatted(database, setting.group(2))));
     } else if (owner.matches() && !step.is(SKIPPED)) {
-      // An owner would need further rights, which a dump does not have. Its members get these.
+      // Turn OWNER TO into GRANT ALL, because an owner would need permissions that a dump omits.
       String kind = owner.group(1).replaceFirst("(?i)VIEW", "TABLE");
       if (kind.matches("(?i)TABLE|SEQUENCE|SCHEMA|FUNCTION|PROCEDURE")
           && !owner.group(2).matches("(?i)IF EXISTS .*")) {
@@ -166,12 +165,12 @@ final class Loader {
     }
   }
 
-  /** Creates each role that PostgreSQL misses, and tries again. */
+  /** Runs a statement. If it fails because a role does not exist, creates the role and retries. */
   private void runWithRoles(Step step) {
     Set<String> created = new HashSet<>();
     try {
       if (server.isShared() && step.is(MAY_CREATE_ROLES)) {
-        // Roles that the step creates itself would stay on the server.
+        // Create the statement's roles first as throwaway roles, so that they are dropped later.
         for (Matcher role = NEW_ROLE.matcher(step.text()); role.find(); ) {
           createRole(query("SELECT (parse_ident(%s))[1]".formatted(literal(role.group(1)))), step);
         }
@@ -211,7 +210,7 @@ final class Loader {
     return name.find() ? name.group(1) : null;
   }
 
-  /** Undoes the step if it fails, or if it has changed a shared server. */
+  /** Runs a statement, and rolls it back if it fails or changes a shared server's global state. */
   private void runIsolated(Step step) throws SQLException {
     if (server.isShared() && step.is(IRREVERSIBLE)) {
       throw refusal(step);
@@ -240,12 +239,12 @@ final class Loader {
     execute(isIdle ? "COMMIT" : "RELEASE twinbox_step");
   }
 
-  /** What this session has written to the server's catalogs, and what they hold of others. */
+  /** Returns this session's write count in the server-wide catalogs, and a hash of their rows. */
   private String[] serverState() throws SQLException {
     return (server.isShared() ? query(SERVER_STATE) : " ").split(" ", 2);
   }
 
-  /** Closing the session rolls the step back. */
+  /** Returns the error for a server-wide statement, which is rolled back as the session closes. */
   private static UnsupportedException refusal(Step step) {
     return new UnsupportedException(
         step.at(0)

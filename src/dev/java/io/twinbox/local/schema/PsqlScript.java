@@ -22,7 +22,9 @@ import java.util.regex.Pattern;
 final class PsqlScript {
 
   /**
-   * @param text for matching: without comments, and with single spaces
+   * One SQL statement of a script.
+   *
+   * @param text the SQL without comments and with single spaces, for pattern matching
    * @param data the rows of a COPY, or null
    */
   record Step(Path file, int line, String sql, String text, String data) {
@@ -44,7 +46,7 @@ final class PsqlScript {
     }
   }
 
-  /** The file may be right, but it cannot be run here. */
+  /** Thrown for a script that may be valid in psql, but that Twinbox cannot run. */
   static final class UnsupportedException extends IllegalArgumentException {
     UnsupportedException(String message) {
       super(message);
@@ -60,7 +62,7 @@ final class PsqlScript {
   private static final Pattern COPY_FILE = pattern("(.+ FROM) +(?:'(.+?)'|([^\\s;]+))(.*)");
   private static final Pattern END_OF_DATA = Pattern.compile("(?m)^\\\\\\.$|\\z");
 
-  /** The comments with which goose, sql-migrate, dbmate and others divide a migration. */
+  /** Matches the comment that starts a migration's "down" part in goose, dbmate and other tools. */
   private static final Pattern DOWN =
       pattern(
           "--\\s*(\\+(goose|migrate)\\s+Down\\b|migrate:down\\b|Down Migration\\s*$|//@UNDO\\b|!Downs\\b"
@@ -72,7 +74,7 @@ final class PsqlScript {
   private static final String OUTPUT_COMMANDS =
       "(un)?restrict|q?echo|warn|timing|pset|encoding|d.*|[aotx]";
 
-  /** Each has its own connection: a file, a migration, or what follows \connect. */
+  /** The statements, grouped by connection. Each file, migration or \connect starts a group. */
   final List<List<Step>> sessions = new ArrayList<>();
 
   private final Map<String, String> variables = new HashMap<>();
@@ -84,7 +86,7 @@ final class PsqlScript {
     files.forEach(this::add);
   }
 
-  /** Reads another file, unless an earlier one has included it, and returns its sessions. */
+  /** Parses a file, unless it was already included, and returns its statements by connection. */
   List<List<Step>> add(Path file) {
     int first = sessions.size();
     if (!includedBy.containsKey(Folders.absolute(file))) {
@@ -126,7 +128,7 @@ final class PsqlScript {
               .formatted(
                   place, path, includeStack.contains(real) ? "includes itself" : "does not exist"));
     }
-    // In a run, the consumers share one database, and may each include the same schema.
+    // Skip a file that another consumer has included, because a local run has only one database.
     if (!includedBy
         .computeIfAbsent(real, key -> includeStack.getLast())
         .equals(includeStack.getLast())) {
@@ -145,7 +147,7 @@ final class PsqlScript {
     }
   }
 
-  /** Returns the value of {@code :name}, {@code :'name'} or {@code :"name"}, or that text. */
+  /** Expands {@code :name}, {@code :'name'} or {@code :"name"}, unless the variable is unset. */
   private String value(Matcher variable) {
     String value = variables.get(variable.group(2));
     String quote = variable.group(1);
@@ -162,9 +164,7 @@ final class PsqlScript {
     private int line = 1;
     private int firstLine;
 
-    /**
-     * Open parentheses and, in a routine, open BEGIN and CASE. A semicolon in them ends nothing.
-     */
+    /** Count open parentheses and BEGIN or CASE blocks, in which a semicolon ends no statement. */
     private int depth;
 
     private int blocks;

@@ -26,9 +26,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
- * Finds the rights that a handler lacks in production, where it has twinbox_consume and what
- * business-grants.sql gives it. PostgreSQL decides: the handler gets rights until it does what it
- * does for the tables' owner, and then loses each one that it can do without.
+ * Finds the database permissions that a handler would lack in production, where it has only the
+ * role twinbox_consume and the grants in business-grants.sql. The search adds permissions until the
+ * handler behaves as it does for the tables' owner, and then removes the unnecessary ones.
  */
 final class Rights {
 
@@ -45,7 +45,7 @@ final class Rights {
   private final String role;
   private final Consumer<Object> warnings;
 
-  /** Later attempts get these, so that each is reported once. */
+  /** The permissions already reported as missing. Later tests get them, to avoid repeat reports. */
   private final List<Right> reported = new ArrayList<>();
 
   private Rights(Path file, String role, Consumer<Object> warnings) {
@@ -54,7 +54,7 @@ final class Rights {
     this.warnings = warnings;
   }
 
-  /** Runs the folder's business-grants.sql. Returns null if it has none, or it cannot run here. */
+  /** Runs the folder's business-grants.sql. Returns null if the file is missing or cannot run. */
   static Rights grant(
       Path folder,
       ThrowawayServer server,
@@ -88,7 +88,7 @@ final class Rights {
     return null;
   }
 
-  /** Does what docs/deploy.md and the migration job do. */
+  /** Creates Twinbox's roles and the consumer's user, with the permissions of production. */
   private static void createRoles(JdbcTemplate database, String consumer) {
     database.execute(
         TWINBOX_ROLE
@@ -102,7 +102,8 @@ final class Rights {
   }
 
   /**
-   * Returns the mistakes of a test for the tables' owner. If it has none, tries it with the role.
+   * Runs a test as the tables' owner, and returns its failures. If the test passes, runs it again
+   * as the consumer's user, and warns of missing permissions.
    */
   List<String> test(JdbcTemplate session, String place, Function<String, List<String>> attempt) {
     String before = sequences(session);
@@ -134,7 +135,10 @@ final class Rights {
     return session.queryForObject("SELECT pg_temp.restore_sequences()", String.class);
   }
 
-  /** PostgreSQL checks most rights before it looks at a value, so NULLs will do. */
+  /**
+   * Warns of permissions that a statement lacks. Runs it with NULL parameters, because PostgreSQL
+   * checks most permissions before it reads any value.
+   */
   void check(Connection connection, Statement statement) {
     JdbcTemplate session = ThrowawayDatabase.jdbc(connection);
     try (PreparedStatement withNulls = statement.withNulls(connection)) {
@@ -168,15 +172,13 @@ final class Rights {
     private final Function<String, String> work;
     private final List<Right> added = new ArrayList<>();
 
-    /**
-     * @param work gets a role, and returns what went wrong
-     */
+    /** Creates a search. {@code work} runs SQL as a given role, and returns its error or "". */
     Search(JdbcTemplate session, Function<String, String> work) {
       this.session = session;
       this.work = work;
     }
 
-    /** Adds rights until the outcome is the expected one, or none is left to try. Returns it. */
+    /** Adds permissions until the SQL behaves as expected or none remain. Returns its error. */
     String grantUntil(String expected) {
       String outcome = attempt(role, added);
       while (!outcome.equals(expected) && added.addAll(missingRights(outcome))) {
@@ -205,7 +207,7 @@ final class Rights {
       }
     }
 
-    /** Warns of the added rights that this outcome depends on. */
+    /** Finds which added permissions are necessary, and warns that production lacks them. */
     void report(String outcome, String who) {
       for (Right right : List.copyOf(added)) {
         if (attempt(role, added.stream().filter(other -> !other.equals(right)).toList())

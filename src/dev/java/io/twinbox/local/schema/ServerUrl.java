@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A URL as psql or JDBC takes it, in the parts of one for JDBC.
+ * A psql or JDBC connection URL, split into the parts of a JDBC URL.
  *
- * @param database empty if it names none
- * @param parameters with the login, so they must not be printed
+ * @param database the database's name, or an empty string if the URL has none
+ * @param parameters the query string, which includes the password and must not be printed
  */
 record ServerUrl(String address, String database, String parameters) {
 
@@ -18,16 +18,13 @@ record ServerUrl(String address, String database, String parameters) {
       Pattern.compile(
           "(?:jdbc:)?postgres(?:ql)?://(?:([^:@/]+)(?::([^/]*))?@)?([^@/?]+)(?:/([^?@]*))?(?:\\?(.*))?");
 
-  /**
-   * @param name of the option, for the error
-   */
   static ServerUrl parse(String url, String name) {
     Matcher parts = URL.matcher(url);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           name + " must be a URL such as postgresql://USER@HOST:5432/DATABASE");
     }
-    // Of two equal parameters, the last one counts.
+    // The driver uses the last of duplicate parameters, so put the defaults first.
     String parameters =
         "?"
             + parameter(

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** The tables of business-tables.sql files, which are created after Twinbox's own. */
+/** The user's tables from the business-tables.sql files. They are created after Twinbox's own. */
 public final class TeamSchema {
 
   private static final Pattern OUTBOX =
@@ -23,14 +23,12 @@ public final class TeamSchema {
   private final ThrowawayServer server;
   final PsqlScript script;
 
-  /** A dump of production's database has Twinbox's tables, too. They may be of another version. */
+  /** The dumps that contain Twinbox's tables, which are skipped as their version may differ. */
   private final Set<Path> dumpsWithTwinbox = new HashSet<>();
 
   private String home = "public";
 
-  /**
-   * @throws IllegalArgumentException with the file and line of a mistake
-   */
+  /** Parses the SQL files, or throws an exception with the file and line of a mistake. */
   public TeamSchema(List<Path> files, ThrowawayServer server) {
     this.server = server;
     script = new PsqlScript(files, server.consumer());
@@ -47,15 +45,11 @@ public final class TeamSchema {
     return name.group(name.start(1) < 0 ? 2 : 1);
   }
 
-  /** Returns the schema that Twinbox's tables belong in. */
   public String home() {
     return home;
   }
 
-  /**
-   * @param database has Twinbox's tables, and nothing else
-   * @throws IllegalArgumentException with the file and line of a mistake
-   */
+  /** Creates the user's tables. The database must contain Twinbox's tables and nothing else. */
   public void loadInto(String database) {
     NamedParameterJdbcTemplate jdbc = new NamedParameterJdbcTemplate(server.dataSource(database));
     Set<String> ours = new HashSet<>();
@@ -73,7 +67,7 @@ public final class TeamSchema {
                 .replace("%NAME%", Loader.literal(home)));
   }
 
-  /** In a dump, the first name with a schema says what a statement is about. */
+  /** Returns whether the first schema-qualified name in a dump's statement is a Twinbox object. */
   private boolean isAbout(Step step, Set<String> names) {
     Matcher name = QUALIFIED.matcher(step.text());
     return dumpsWithTwinbox.contains(step.file())

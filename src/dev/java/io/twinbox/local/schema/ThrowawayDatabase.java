@@ -17,12 +17,13 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** A new database in which one folder's tables and grants are committed. Closing it drops it. */
+/** A temporary database with one consumer's tables and grants. Closing it drops the database. */
 public final class ThrowawayDatabase implements TestDatabase {
 
   /**
-   * Settings that a business-tables.sql could choose for check and test in Twinbox 0.5.0. A search
-   * path counts unless it is the usual one.
+   * Matches the SET statements in business-tables.sql that still apply to {@code check} and {@code
+   * test}, for compatibility with 0.5.0: a time zone, a custom setting or a non-default search
+   * path.
    */
   private static final Pattern SETTING =
       PsqlScript.pattern(
@@ -33,12 +34,10 @@ public final class ThrowawayDatabase implements TestDatabase {
   private final String name;
   private final List<Step> settings;
 
-  /** Null if the handler's rights are not tried. */
+  /** Checks the handler's database permissions. It is null if they cannot be checked. */
   private final Rights rights;
 
-  /**
-   * @throws IllegalArgumentException with the file and line of a mistake in the tables
-   */
+  /** Creates the database, or throws an exception with the file and line of a failed statement. */
   public ThrowawayDatabase(
       ThrowawayServer server, Path folder, Consumer<Object> warnings, Consumer<Object> notes) {
     this.server = server;
@@ -67,7 +66,7 @@ public final class ThrowawayDatabase implements TestDatabase {
     }
   }
 
-  /** Without Flyway, which would take a second to start. */
+  /** Runs Twinbox's migrations directly, because Flyway would take a second to start. */
   private void createTwinboxTables(String template, String home) {
     JdbcTemplate jdbc = new JdbcTemplate(server.dataSource(template));
     jdbc.execute(
@@ -97,7 +96,7 @@ public final class ThrowawayDatabase implements TestDatabase {
     jdbc.execute(SqlResources.read("io/twinbox/local/schema/functions.sql"));
     String path = jdbc.queryForObject("SHOW search_path", String.class);
     settings.forEach(step -> jdbc.execute(step.sql()));
-    // Twinbox's own schema stays first.
+    // If the user's SQL has changed the search path, put Twinbox's schema back in front.
     jdbc.queryForList(
         "SELECT set_config('search_path', ? || ', ' || current_setting('search_path'), false) WHERE current_setting('search_path') <> ?",
         path,

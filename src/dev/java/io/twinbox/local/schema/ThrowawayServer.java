@@ -16,10 +16,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Creates databases and roles on a server. Closing it drops them all. */
+/** Creates temporary databases and roles on a PostgreSQL server, and drops them when closed. */
 public final class ThrowawayServer implements AutoCloseable {
 
-  /** Begins the names of its databases. It is also the name of a session, while they are in use. */
+  /** The prefix of the temporary databases. A session with this name marks them as in use. */
   private final String id = "twinbox_throwaway_" + UUID.randomUUID().toString().substring(24);
 
   private final String address;
@@ -32,8 +32,9 @@ public final class ThrowawayServer implements AutoCloseable {
   private boolean isClosed;
 
   /**
-   * @param url as psql or JDBC takes it
-   * @param isShared false if the server is thrown away, too
+   * Connects to the server at a psql or JDBC URL.
+   *
+   * @param isShared true for a team's development server, and false for a temporary server
    */
   public ThrowawayServer(String url, boolean isShared) {
     ServerUrl server = ServerUrl.parse(url, "--dev-server");
@@ -45,7 +46,7 @@ public final class ThrowawayServer implements AutoCloseable {
     try {
       livenessConnection = DriverManager.getConnection(url(first) + "ApplicationName=" + id);
     } catch (SQLException e) {
-      // Without its cause, which would bring advice about SPRING_DATASOURCE_URL.
+      // Do not chain the cause, which would trigger misleading advice about SPRING_DATASOURCE_URL.
       throw new IllegalStateException(
           "Cannot connect to the --dev-server: " + Causes.describe(e).replace(parameters, ""));
     }
@@ -75,23 +76,22 @@ public final class ThrowawayServer implements AutoCloseable {
     return DriverManager.getConnection(url(database), simple);
   }
 
-  /** Returns the name of a role that is dropped with the databases. */
+  /** Returns the name of the temporary role that stands in for the consumer's database user. */
   String consumer() {
     return id + "_consumer";
   }
 
-  /** Returns a statement, so that the role can be part of the caller's transaction. */
+  /** Returns SQL that creates a temporary role, for the caller to run in its own transaction. */
   static String createRole(String name) {
     return SqlResources.read("io/twinbox/local/schema/create-role.sql")
         .replace("%NAME%", Loader.literal(name));
   }
 
-  /** Returns the name of a new, empty database. */
   public String create() {
     return copy("template0");
   }
 
-  /** Returns the name of a new database, with what the work has put into the first of its kind. */
+  /** Copies a template database, which {@code work} fills once per kind. Returns the new name. */
   String create(String kind, Consumer<String> work) {
     return copy(
         templates.computeIfAbsent(
@@ -118,7 +118,6 @@ public final class ThrowawayServer implements AutoCloseable {
     return name;
   }
 
-  /** Drops a database and the roles that came with it. */
   synchronized void drop(String database) {
     if (!isClosed) {
       admin.execute("DROP DATABASE %s WITH (FORCE)".formatted(database));
@@ -136,7 +135,7 @@ public final class ThrowawayServer implements AutoCloseable {
       try {
         admin.execute(statement);
       } catch (DataAccessException e) {
-        // What another run has left may be in use, or belong to another user.
+        // Report only this run's objects. Other leftovers may be in use or have another owner.
         if (isShared && statement.contains(id)) {
           System.err.printf("%s failed: %s%n", statement, e.getMostSpecificCause().getMessage());
         }
@@ -151,7 +150,8 @@ public final class ThrowawayServer implements AutoCloseable {
     }
     isClosed = true;
     try {
-      // First, so that of two runs that end together, one sees that it is the last.
+      // Disconnect before cleaning up. If two runs end together, at least one of them then sees
+      // that it is the last, and drops the shared roles.
       livenessConnection.close();
       if (isShared) {
         dropLeftovers(true);

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Skips tests that start a {@link LocalBigQuery}, and classes that have one in a field, if no
- * queries run on this machine. JUnit finds this class by itself.
+ * Skips tests that start a {@link LocalBigQuery}, and classes that have one in a field, if its
+ * query engine is unavailable on this machine. JUnit detects this extension automatically.
  */
 public final class SkipWithoutEngine implements ExecutionCondition, TestExecutionExceptionHandler {
 

@@ -85,7 +85,7 @@ class CsvFileTest {
       for (int row = 0; row < 5; row++) {
         String id = any(random, "007", "Müller; \"Söhne\", €", "two\nlines");
         BigDecimal amount = BigDecimal.valueOf(random.nextInt(-500_000, 500_000_000), 2);
-        // The first day shows which number is the month.
+        // The first row uses day 28, so that the parser can tell the day from the month.
         LocalDateTime at =
             LocalDateTime.of(
                 2026, random.nextInt(1, 13), row == 0 ? 28 : row, random.nextInt(24), 5);
@@ -116,7 +116,7 @@ class CsvFileTest {
           order_id,amount~A,1.50~Total,7 => A Total =>\s
           order_id,amount,at~A,1,2026-01-01~Total,1,2026-01-01 => A Total =>\s
           """)
-  void totalsAndRemarksAreLeftOutWithANote(String lines, String ids, String note)
+  void totalLinesAndUnknownColumnsAreSkippedWithANote(String lines, String ids, String note)
       throws IOException {
     Path file = Files.writeString(folder.resolve("a.b.csv"), lines.replace('~', '\n'));
 
@@ -144,7 +144,7 @@ class CsvFileTest {
           order_id,amount~"A,1~B,2 => :2: the quotes of this row do not match
           A,1 => :1: there is no header
           """)
-  void whatCouldBeMisreadIsRejectedWithItsLine(String lines, String error) {
+  void ambiguousOrMalformedInputIsRejectedWithItsLineNumber(String lines, String error) {
     assertThatThrownBy(() -> read(lines.replace('~', '\n').getBytes(UTF_8)))
         .hasMessageContaining(error);
   }

@@ -39,7 +39,7 @@ class SourceTablesTest {
   }
 
   @Test
-  void aCopyCountsOnceHoweverItIsWrittenButARepeatedLineStays() throws IOException {
+  void equalRowsFromTwoFoldersLoadOnceButDuplicatesWithinAFileAreKept() throws IOException {
     assertThat(
             load(
                 topic("invoices", "csv", "id,rate\nA,1.50\nA,1.50\nB,\n"),
@@ -49,7 +49,7 @@ class SourceTablesTest {
   }
 
   @Test
-  void differentRowsForOneTableArePointedOut() throws IOException {
+  void twoFoldersWithDifferentRowsForOneTableAreReported() throws IOException {
     assertThat(
             load(
                 topic("invoices", "csv", "id,rate\nA,1\nB,2\n"),
@@ -82,7 +82,7 @@ class SourceTablesTest {
           [%s, {"name": "id"}]         | {}                       | a column lacks its `name` or its `type`
           [%s,                         | {}                       | schema.json:1: this is not valid JSON
           """)
-  void aMistakeInARecordOrASchemaIsNamed(String schema, String row, String mistake)
+  void anInvalidRecordOrSchemaFailsWithASpecificError(String schema, String row, String mistake)
       throws IOException {
     Path folder = topic("invoices", "json", row);
     Files.writeString(

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The PostgreSQL in twinbox-dev.jar, which is newer than that of the other tests. */
+/** Tests the PostgreSQL in twinbox-dev.jar, which is newer than the one that other tests use. */
 @Tag("slow")
 class BundledPostgresIT extends ProjectWithSchema {
 
@@ -22,7 +22,7 @@ class BundledPostgresIT extends ProjectWithSchema {
   }
 
   @Test
-  void itIsVersion17AndStartsInALocaleThatTheMachineLacks() throws IOException {
+  void theBundledPostgresIsVersion17AndStartsDespiteAnUnknownLocale() throws IOException {
     tables(
         """
         CREATE TABLE line (
@@ -34,7 +34,7 @@ class BundledPostgresIT extends ProjectWithSchema {
   }
 
   @Test
-  void rootIsToldWhatToDoWhereUnshareFails() throws IOException {
+  void theRootUserIsToldToSwitchUsersIfUnshareFails() throws IOException {
     assumeTrue(System.getProperty("user.name").equals("root"), "Only root needs unshare");
     tables("CREATE TABLE line (item text)");
     Files.writeString(project.resolve("unshare"), "#!/bin/sh\nexit 1").toFile().setExecutable(true);

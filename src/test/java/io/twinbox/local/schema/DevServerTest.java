@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** After each test, the team's server must be as it was. */
+/** Tests --dev-server. Every test must leave the shared PostgreSQL server unchanged. */
 @Tag("slow")
 class DevServerTest extends ProjectWithSchema {
 
@@ -74,7 +74,7 @@ class DevServerTest extends ProjectWithSchema {
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "developer"})
-  void aDumpAndItsGrantsLeaveNothingBehind(String user) throws Exception {
+  void loadingADumpAndItsGrantsLeavesTheServerUnchanged(String user) throws Exception {
     tables(
         """
         CREATE DATABASE shop;
@@ -141,7 +141,8 @@ class DevServerTest extends ProjectWithSchema {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void ctrlCLeavesNothingAndTheNextRunDropsWhatAKillHasLeft(boolean isKilled) throws Exception {
+  void temporaryDatabasesAreDroppedOnCtrlCOrByTheNextRunAfterAKill(boolean isKilled)
+      throws Exception {
     tables(
         "CREATE TABLE line (item text); GRANT SELECT ON line TO stranger; COMMIT; SELECT pg_sleep(100)");
     Process test = twinbox("test", "--dev-server=" + postgres.psqlUrl());
@@ -161,7 +162,7 @@ class DevServerTest extends ProjectWithSchema {
   }
 
   @Test
-  void aRunIsReachedByItsCommandsAndLeavesNothing() throws Exception {
+  void aLocalRunOnADevServerAcceptsCommandsAndCleansUpWhenStopped() throws Exception {
     tables("CREATE TABLE line (item text); ALTER TABLE line OWNER TO stranger");
     Process run = twinbox("run", "--dev-server=" + postgres.psqlUrl(), "--server.port=0");
     try {

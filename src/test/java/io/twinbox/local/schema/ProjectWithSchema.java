@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 
-/** A consumer that stores an item, for the commands of twinbox-dev.jar. */
+/** A base class for tests that run commands on a project whose only consumer inserts a row. */
 abstract class ProjectWithSchema {
 
   private static final LocalBackends LOCAL = new TwinboxDev();
@@ -57,7 +57,7 @@ abstract class ProjectWithSchema {
     file("business-tables.sql", sql);
   }
 
-  /** Returns the output, with short paths. */
+  /** Runs a command, asserts its exit code, and returns its output with relative paths. */
   String run(int exitCode, String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);

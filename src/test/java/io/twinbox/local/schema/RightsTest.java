@@ -40,7 +40,7 @@ class RightsTest extends ProjectWithSchema {
             + "| GRANT USAGE ON SCHEMA shop TO :\"consumer\"; GRANT INSERT ON shop.\"Line\" TO :\"consumer\";"
             + " GRANT USAGE ON SEQUENCE shop.\"Line_id_seq\""
       })
-  void aMissingRightIsAWarningWithTheGrantThatEndsIt(String statement, String grants)
+  void theWarningForAMissingPermissionShowsTheGrantThatFixesIt(String statement, String grants)
       throws IOException {
     file("store.sql", statement);
     file("business-grants.sql", INSERT);
@@ -58,7 +58,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void whoeverGrantsColumnsIsToldTheColumn() throws IOException {
+  void withColumnLevelGrantsTheWarningNamesTheMissingColumn() throws IOException {
     file("store.sql", "INSERT INTO line VALUES (:#item, 1)");
     file("business-grants.sql", "GRANT INSERT (item) ON line TO :\"consumer\"");
     assertThat(run(1, "check --strict"))
@@ -66,7 +66,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void aGrantOnATableThatIsGoneIsAWarningAndTheOthersCount() throws IOException {
+  void aGrantOnAMissingTableWarnsAndTheOtherGrantsStillApply() throws IOException {
     file("business-grants.sql", "-- Rights\nGRANT INSERT ON sample TO :\"consumer\";\n" + INSERT);
     assertThat(run(0, "test"))
         .containsOnlyOnce("warning")
@@ -74,7 +74,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void theRightsOfTwinboxConsumeAndOfTheDumpsRolesCount() throws IOException {
+  void aHandlerInheritsPermissionsFromTwinboxConsumeAndFromRolesInADump() throws IOException {
     tables(
         "CREATE TABLE line (id serial, item text); ALTER TABLE line OWNER TO app; ALTER TABLE line_id_seq OWNER TO app");
     file("store.sql", "INSERT INTO line (item) SELECT :#item FROM outbox_put('stock', '{}')");
@@ -86,7 +86,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void aTestFindsWhatATriggerNeedsAndItsTriesUseUpNoIds() throws IOException {
+  void aTriggersMissingPermissionIsFoundWithoutConsumingSequenceValues() throws IOException {
     tables(
         """
         CREATE TABLE line (id int GENERATED ALWAYS AS IDENTITY, item text NOT NULL);
@@ -103,7 +103,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void aLookupOfACallNeedsItsRights() throws IOException {
+  void aMissingPermissionForAQueryInACallRouteIsReported() throws IOException {
     file(
         "call.camel.yaml",
         """
@@ -133,14 +133,15 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void grantsThatOnlyPsqlCanRunAreANote() throws IOException {
+  void anUnsupportedPsqlCommandSkipsThePermissionCheckWithANote() throws IOException {
     file("business-grants.sql", "\\if :{?consumer}\n" + INSERT + "\\endif");
     assertThat(run(0, "test --strict"))
         .contains("note: ", "permissions are not checked", "\\if is not supported");
   }
 
   @Test
-  void aHandlerIsAdvisedToCancelInsteadOfRepairingAndItsTestCanExpectThat() throws IOException {
+  void checkAdvisesOutboxCancelOverOutboxDiscardAndATestCanExpectTheCancellation()
+      throws IOException {
     file("business-grants.sql", INSERT);
     file(
         "store.sql",

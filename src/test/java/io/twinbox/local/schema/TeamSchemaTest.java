@@ -56,7 +56,7 @@ class TeamSchemaTest extends ProjectWithSchema {
         "SET search_path = ''",
         "SET default_transaction_read_only = on"
       })
-  void aDumpsSettingsEndWithIt(String setting) throws IOException {
+  void sessionSettingsInADumpDoNotAffectTheHandler(String setting) throws IOException {
     tables(LINE + setting);
     file("store.sql", "INSERT INTO line SELECT :#item FROM outbox_put('stock', '{}')");
     expect("line: [{item: chair}], pubsub_outbox: [{topic_name: stock}]");
@@ -64,14 +64,14 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void sampleRowsThatTheTablesIncludeAreLoadedOnce() throws IOException {
+  void sampleRowsThatTheSchemaFileIncludesAreLoadedOnce() throws IOException {
     tables(LINE + "CREATE TABLE item (name text PRIMARY KEY);\n\\ir sample-rows.sql");
     file("sample-rows.sql", "INSERT INTO item VALUES ('chair')");
     assertPasses();
   }
 
   @Test
-  void aSettingOfTheDatabaseReachesTheHandler() throws IOException {
+  void anAlterDatabaseSettingAppliesToTheHandler() throws IOException {
     tables(
         "CREATE SCHEMA app; CREATE TABLE app.line (item text); ALTER DATABASE shop SET search_path = app");
     assertPasses();
@@ -79,7 +79,7 @@ class TeamSchemaTest extends ProjectWithSchema {
 
   @ParameterizedTest
   @ValueSource(strings = {"public", "twinbox"})
-  void twinboxsOwnTablesInADumpGiveWayToTodays(String schema) throws IOException {
+  void twinboxTablesInADumpAreReplacedByTheCurrentVersion(String schema) throws IOException {
     tables(
         """
         CREATE SCHEMA HOME;
@@ -103,7 +103,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void statementsEndWherePsqlEndsThem() throws IOException {
+  void aScriptIsSplitIntoStatementsAsPsqlSplitsIt() throws IOException {
     file("../db/items.csv", "rug\n");
     file(
         "../db/line.sql",
@@ -163,7 +163,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void aFileThatWasWrittenForOneTransactionStillWorks() throws IOException {
+  void aSchemaFileThatReliesOnDeferredConstraintsLoadsInOneTransaction() throws IOException {
     tables(
         """
         CREATE ROLE app;
@@ -177,16 +177,16 @@ class TeamSchemaTest extends ProjectWithSchema {
     assertThat(run(0, "test")).contains("warning: business-tables.sql:6: tests get this setting");
   }
 
-  /** check passed with it in 0.5.0. */
+  /** Twinbox 0.5.0 accepted SET search_path in business-tables.sql, so it must keep working. */
   @Test
-  void aSearchPathOfTheFileStillReachesTheHandlerWithAWarning() throws IOException {
+  void aSearchPathSetInTheSchemaFileAppliesToTheHandlerWithAWarning() throws IOException {
     tables("CREATE SCHEMA shop;\nSET search_path = shop;\n" + LINE);
     assertThat(run(0, "check")).contains("warning: business-tables.sql:2: tests get this setting");
     run(0, "test");
   }
 
   @Test
-  void oneFoldersRolesDoNotReachTheNext() throws IOException {
+  void rolesThatASchemaCreatesAreDroppedBeforeTheNextSchemaLoads() throws IOException {
     tables(LINE + "DO $$ BEGIN CREATE ROLE app; END $$");
     assertPasses();
     assertPasses();
@@ -206,7 +206,7 @@ class TeamSchemaTest extends ProjectWithSchema {
         "SELECT uuidv7() | does not exist. If it needs a PostgreSQL after 17",
         "CREATE EXTENSION postgis | Name a server that has it, with --dev-server"
       })
-  void aMistakeHasItsFileAndLine(String sql, String message) throws IOException {
+  void aSchemaErrorIsReportedWithItsFileAndLine(String sql, String message) throws IOException {
     file("../db/V1__a.sql", "-- A table\nCREATE TABLE ${name} ()");
     file("../a.dump", "PGDMP\1\20\0\4");
     tables(LINE + sql.replace('~', '\n'));
@@ -227,7 +227,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void aSettingInAnSqlFileIsExplained() throws IOException {
+  void checkExplainsThatSettingPlaceholdersAreNotReplacedInSqlFiles() throws IOException {
     tables(LINE);
     file(
         "topic.properties",
