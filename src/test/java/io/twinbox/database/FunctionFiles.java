@@ -23,34 +23,53 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Finds what {@code sql/functions} changes in a migrated database. It parses no SQL: each
- * definition runs there, and PostgreSQL tells which functions are different afterwards.
+ * definition runs there, and PostgreSQL tells which functions and views are different afterwards.
  */
 final class FunctionFiles {
 
-  /** The value of a search path is left out, because R__roles.sql replaces it. */
-  private static final String FUNCTIONS =
+  /**
+   * Lists the functions and views. A function's text leaves out the value of its search path, which
+   * R__roles.sql replaces, and whole-line comments, so that rewording one needs no migration.
+   */
+  private static final String DEFINITIONS =
       """
-      SELECT CAST(CAST(oid AS regprocedure) AS text) AS signature,
-             regexp_replace(pg_get_functiondef(oid), '\\n SET search_path TO [^\\n]*', '') AS definition,
-             CAST(proconfig AS text) LIKE '%search_path=%' IS TRUE AS has_search_path,
-             coalesce(regexp_replace(obj_description(oid, 'pg_proc'), '\\s+', ' ', 'g'), '') AS description
-      FROM pg_proc
-      WHERE pronamespace = CAST('public' AS regnamespace)
+      SELECT kind, signature, text, has_search_path, coalesce(regexp_replace(description, '\\s+', ' ', 'g'), '') AS description
+      FROM (SELECT 'FUNCTION', CAST(CAST(oid AS regprocedure) AS text),
+                   regexp_replace(pg_get_functiondef(oid), '\\n( SET search_path TO| *--) [^\\n]*', '', 'g'),
+                   CAST(proconfig AS text) LIKE '%search_path=%' IS TRUE, obj_description(oid, 'pg_proc'), xmin
+            FROM pg_proc
+            WHERE pronamespace = CAST('public' AS regnamespace)
+            UNION ALL
+            SELECT 'VIEW', CAST(CAST(ev_class AS regclass) AS text), concat(reloptions, pg_get_viewdef(ev_class)),
+                   false, obj_description(ev_class, 'pg_class'), pg_rewrite.xmin
+            FROM pg_class
+            JOIN pg_rewrite ON ev_class = pg_class.oid
+            WHERE relnamespace = CAST('public' AS regnamespace) AND relkind = 'v'
+           ) AS definition (kind, signature, text, has_search_path, description, written_by)
       """;
 
   private static final String JUST_WRITTEN =
-      FUNCTIONS + "AND xmin = CAST(pg_current_xact_id() AS xid) ORDER BY signature";
+      DEFINITIONS + "WHERE written_by = CAST(pg_current_xact_id() AS xid) ORDER BY signature";
 
-  record Function(String signature, String definition, boolean hasSearchPath, String description) {
+  private static final String LOCK_VIEWS =
+      """
 
-    boolean worksLike(Function other) {
-      return other != null
-          && definition.equals(other.definition)
-          && hasSearchPath == other.hasSearchPath;
+      -- ALTER VIEW serves only to lock a view. LOCK would also lock the view's tables.
+      SELECT twinbox_lock_with_retries('%s');
+      """;
+
+  record Definition(
+      String kind, String signature, String text, boolean hasSearchPath, String description) {
+
+    boolean worksLike(Definition other) {
+      return other != null && text.equals(other.text) && hasSearchPath == other.hasSearchPath;
     }
   }
 
-  /** A heading, the lines of a description, an empty line, and a definition. */
+  /**
+   * One entry of an SQL file: a heading, the lines of a description, an empty line, and a
+   * definition.
+   */
   private record Section(String place, String description, String sql) {
 
     static Section parse(Path file, String text) {
@@ -67,20 +86,21 @@ final class FunctionFiles {
 
   private final Connection connection;
   private final JdbcTemplate jdbc;
-  private final Map<String, Function> migrated;
+  private final Map<String, Definition> migrated;
   private final Set<String> defined = new HashSet<>();
+  private final List<String> viewLocks = new ArrayList<>();
   private final StringBuilder changes = new StringBuilder();
 
   private FunctionFiles(Connection connection) {
     this.connection = connection;
     jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-    migrated = query(FUNCTIONS).stream().collect(toMap(Function::signature, it -> it));
+    migrated = query(DEFINITIONS).stream().collect(toMap(Definition::signature, it -> it));
   }
 
   /**
-   * Returns the statements that give a migrated database the functions of a folder.
+   * Returns the statements that give a migrated database the functions and views of a folder.
    *
-   * @param scratch such a database, which this changes
+   * @param scratch a migrated database, which this method changes
    */
   static String changes(Path folder, DataSource scratch) throws IOException, SQLException {
     try (Connection connection = scratch.getConnection()) {
@@ -89,10 +109,11 @@ final class FunctionFiles {
       files.defineAll(sections(folder));
       assertThat(files.migrated.keySet().stream().filter(it -> !files.defined.contains(it)))
           .as(
-              "These functions are missing in %s. Keep them if a release has them, because programs and older pods may call them. Otherwise, write a DROP FUNCTION into the migration",
+              "These functions or views are missing in %s. Keep them if a release has them, because programs and older pods may use them. Otherwise, write a DROP statement into the migration",
               folder)
           .isEmpty();
-      return files.changes.toString();
+      String locks = String.join("; ", files.viewLocks);
+      return (locks.isEmpty() ? "" : LOCK_VIEWS.formatted(locks)) + files.changes;
     }
   }
 
@@ -110,7 +131,7 @@ final class FunctionFiles {
     return sections;
   }
 
-  /** A definition that fails is tried again after the others, because it may call one of them. */
+  /** Runs all definitions, and retries those that fail, because they may depend on later ones. */
   private void defineAll(List<Section> sections) throws SQLException {
     List<Section> failed = new ArrayList<>();
     List<String> errors = new ArrayList<>();
@@ -133,23 +154,28 @@ final class FunctionFiles {
 
   private void define(Section section) {
     jdbc.execute(section.sql);
-    List<Function> functions = query(JUST_WRITTEN);
-    if (!functions.stream().allMatch(it -> it.worksLike(migrated.get(it.signature)))) {
+    List<Definition> written = query(JUST_WRITTEN);
+    if (!written.stream().allMatch(it -> it.worksLike(migrated.get(it.signature)))) {
       changes.append("\n").append(section.sql).append("\n");
     }
-    for (Function function : functions) {
-      if (!defined.add(function.signature)) {
+    for (Definition definition : written) {
+      if (!defined.add(definition.signature)) {
         throw new AssertionError(section.place + " is defined twice");
       }
-      if (!function.description.equals(section.description)) {
+      Definition before = migrated.get(definition.signature);
+      if (definition.kind.equals("VIEW") && before != null && !definition.worksLike(before)) {
+        viewLocks.add("ALTER VIEW %s RESET (security_barrier)".formatted(definition.signature));
+      }
+      if (!definition.description.equals(section.description)) {
         changes.append(
-            "\nCOMMENT ON FUNCTION %s IS\n  '%s';\n"
-                .formatted(function.signature, section.description.replace("'", "''")));
+            "\nCOMMENT ON %s %s IS\n  '%s';\n"
+                .formatted(
+                    definition.kind, definition.signature, section.description.replace("'", "''")));
       }
     }
   }
 
-  private List<Function> query(String sql) {
-    return jdbc.query(sql, new DataClassRowMapper<>(Function.class));
+  private List<Definition> query(String sql) {
+    return jdbc.query(sql, new DataClassRowMapper<>(Definition.class));
   }
 }

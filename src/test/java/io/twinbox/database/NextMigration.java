@@ -22,8 +22,8 @@ final class NextMigration {
   private NextMigration() {}
 
   /**
-   * If the newest migration has this subject, only its generated part is replaced. A run that fails
-   * changes nothing.
+   * Writes the next migration. If the newest migration already has this subject, only its generated
+   * part is replaced. A failure leaves all files unchanged.
    *
    * @param sql the folder that has {@code functions} and {@code schema}
    */
@@ -58,9 +58,9 @@ final class NextMigration {
     if (changes.isEmpty()) {
       throw new AssertionError(
           before.contains(GENERATED)
-              ? "No function needs %s any more. Delete its generated part, or the file if that is all, and undo the changes to schema.sql and R__roles.sql"
+              ? "No function or view needs %s any more. Delete its generated part, or the file if that is all, and undo the changes to schema.sql and R__roles.sql"
                   .formatted(file)
-              : "No function in sql/functions differs from the migrations");
+              : "No function or view in sql/functions differs from the migrations");
     }
     Files.writeString(
         file, (byHand.isBlank() ? "" : byHand.strip() + "\n\n") + GENERATED + changes);
@@ -90,7 +90,7 @@ final class NextMigration {
     return database;
   }
 
-  /** Returns them oldest first. */
+  /** Returns a folder's versioned migrations, oldest first. */
   static List<Path> migrations(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files

@@ -22,6 +22,7 @@ class SchemaFileTest {
 
   private static final Path FILE = Path.of("sql/schema.sql");
   private static final Path FUNCTIONS = Path.of("sql/functions");
+  private static final Path VIEWS = FUNCTIONS.resolve("views.sql");
   private static final Path MIGRATIONS = Path.of("sql/schema");
   private static final String REGENERATE = "mvn test -Dtest=SchemaFileTest -Dregenerate";
 
@@ -45,7 +46,7 @@ class SchemaFileTest {
   }
 
   @Test
-  void theMigrationsCreateTheFunctionsAsTheirFilesHaveThem() throws IOException, SQLException {
+  void theMigratedFunctionsAndViewsMatchTheirSourceFiles() throws IOException, SQLException {
     assertThat(FunctionFiles.changes(FUNCTIONS, migratedDatabase()))
         .as(
             MIGRATION == null
@@ -75,7 +76,7 @@ class SchemaFileTest {
       String text = (String) row.get("text");
       switch ((String) row.get("kind")) {
         case "TABLE" -> tables.add(text);
-        case "VIEW" -> views.add(text + view(name, migrations));
+        case "VIEW" -> views.add(text + view(name));
         default -> functions.add(text + definedIn(name, migrations));
       }
     }
@@ -99,14 +100,14 @@ class SchemaFileTest {
             String.join("\n", functions));
   }
 
-  /** The view as the latest migration writes it. PostgreSQL's own text differs by version. */
-  private static String view(String name, Map<Integer, String> migrations) {
-    return Pattern.compile("(?ms)^CREATE (?:OR REPLACE )?(VIEW " + name + "\\b.*?;)$")
-        .matcher(String.join("\n", migrations.values()))
+  /** Returns a view's source, because each version of PostgreSQL prints views differently. */
+  private static String view(String name) throws IOException {
+    return Pattern.compile("(?ms)^CREATE OR REPLACE (VIEW " + name + "\\b.*?;)$")
+        .matcher(Files.readString(VIEWS))
         .results()
         .map(definition -> "CREATE " + definition.group(1) + "\n")
-        .reduce((earlier, later) -> later)
-        .orElseThrow();
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("The view " + name + " is missing in " + VIEWS));
   }
 
   private static String definedIn(String function, Map<Integer, String> migrations) {

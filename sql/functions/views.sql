@@ -1,0 +1,351 @@
+-- The views. Edit them here, and generate a migration as CONTRIBUTING.md describes. Twinbox runs only the migrations.
+-- sql/schema/R__roles.sql sets who may read each view.
+
+-- ==== call_rule
+-- The changes that call_decide allows in each state of a call, and the advice for a group and for one message. replay
+-- includes replay:error, replay:id and replay:sql. A mixed group gets the advice with the highest caution.
+
+CREATE OR REPLACE VIEW call_rule AS
+SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
+FROM (VALUES
+  (1,  'none',                                   NULL,               'replay'),
+  (2,  'none, untried',                          'untried',          'replay:error replay:sql replay:id'),
+  (3,  'not carried out',                        'refused',          'replay answer repeat'),
+  (4,  'carried out',                            'carried out',      'replay answer share resend'),
+  (5,  'carried out, several requests',          'carried out',      'replay answer share'),
+  (6,  'carried out, in use',                    'carried out',      'replay answer share'),
+  (7,  'in flight',                              'in flight',        'replay answer'),
+  (8,  'unknown',                                'unknown',          'replay answer start-over never-made'),
+  (9,  'unknown, at most once',                  'unknown once',     'replay answer share start-over never-made'),
+  (10, 'unknown, partly done',                   'partly done',      'replay answer start-over'),
+  (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
+  (12, 'unknown, settings changed',              'settings',         'replay answer start-over never-made same-account'),
+  (13, 'unknown, partly done, settings changed', 'settings, partly', 'replay answer start-over same-account'),
+  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
+  (15, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
+  (16, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
+  (17, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
+  (18, 'unknown, in doubt, recent, partly done', 'in doubt',         'answer share start-over replay:error'),
+  (19, 'unknown, in doubt, partly done',         'in doubt',         'answer share start-over')
+) AS rule (caution, state, kind, allows)
+LEFT JOIN (VALUES
+  ('untried', 'inbox-replay, inbox-discard',
+   'They have had no attempt. Their error says what to check. Replay those that should take effect, by their ids, and discard the others.',
+   'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
+  ('refused', 'inbox-replay, call-repeat, inbox-discard',
+   'No call of theirs has taken effect. Fix the cause and replay them. If the service repeats its error for the old idempotency key, use a new one.',
+   'dead letter whose call has had no effect. Run inbox-replay, call-repeat or inbox-discard'),
+  ('carried out', 'inbox-replay, call-answer',
+   'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
+   'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'),
+  ('in flight', NULL, 'Their calls are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
+  ('unknown', 'call-answer, call-never-made, inbox-replay',
+   'Their calls may have taken effect. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if it has carried out no request of the call, and will not.',
+   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('unknown once', 'call-answer, call-never-made',
+   'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if it has carried out no request of the call.',
+   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made'),
+  ('partly done', 'inbox-replay, call-answer',
+   'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('partly done once', 'call-answer',
+   'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
+  ('settings', 'call-answer, call-never-made, call-same-account',
+   'Their calls may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
+  ('settings, partly', 'call-answer, call-same-account',
+   'A request of each call has succeeded with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
+   'a request of its call has succeeded with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
+  ('in doubt', 'call-answer',
+   'Their calls may have been made before a restore. call-settle settles them from the service''s records.',
+   'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
+) AS advice (kind, repairs, advice, next_step) USING (kind);
+
+-- ==== inbox_call
+-- The stored messages that have a key and are not discarded, each with the rule for its call.
+
+CREATE OR REPLACE VIEW inbox_call AS
+SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
+FROM transactional_inbox_dead_letter AS l
+-- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
+CROSS JOIN LATERAL (
+  SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
+  -- Passing l itself into this subquery would read its payload.
+  FROM transactional_inbox_dead_letter AS same
+  LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
+  LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
+  WHERE same.id = l.id
+  OFFSET 0) AS call (state)
+JOIN call_rule AS rule USING (state)
+WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
+
+-- ==== inbox_dead
+-- Messages whose handler failed too many times, or that came without a key. replay: a consumer will try it again shortly.
+
+CREATE OR REPLACE VIEW inbox_dead AS
+SELECT id, consumer, idempotency_key AS key, last_dead_at AS dead_at, attempts, reason AS last_error, published_at, message_id, replay,
+       ordering_key,
+       (SELECT count(*)
+        FROM transactional_inbox_dead_letter AS later
+        WHERE later.consumer = l.consumer
+          AND later.ordering_key = l.ordering_key
+          AND later.id > l.id
+          AND later.discarded_at IS NULL) AS holds_back
+FROM transactional_inbox_dead_letter AS l
+WHERE discarded_at IS NULL
+  AND due_at = 'infinity'
+  -- Another delivery may have taken effect while the dead letter was stored.
+  AND NOT EXISTS (
+    SELECT
+    FROM transactional_inbox AS i
+    WHERE i.consumer = l.consumer
+      AND i.idempotency_key = l.idempotency_key);
+
+-- ==== inbox_failing
+-- Messages whose handler has failed, and that will be tried again.
+
+CREATE OR REPLACE VIEW inbox_failing AS
+SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
+FROM transactional_inbox_failure AS f
+-- Pods of earlier versions count failures here. Nobody removes the row of a message that expired in Pub/Sub.
+WHERE last_failed_at > now() - interval '1 hour'
+  AND NOT EXISTS (
+    SELECT
+    FROM transactional_inbox AS i
+    WHERE i.consumer = f.consumer
+      AND i.idempotency_key = f.idempotency_key)
+UNION ALL
+SELECT consumer, idempotency_key, attempts, reason, last_dead_at
+FROM transactional_inbox_dead_letter
+WHERE due_at < 'infinity'
+  AND failures > 0
+  AND discarded_at IS NULL;
+
+-- ==== inbox_message
+-- Stored messages, without their payloads.
+
+CREATE OR REPLACE VIEW inbox_message AS
+SELECT l.id,
+       l.consumer,
+       l.idempotency_key AS key,
+       CASE
+         WHEN l.discarded_at IS NOT NULL THEN 'discarded'
+         WHEN EXISTS (
+           SELECT
+           FROM transactional_inbox AS i
+           WHERE i.consumer = l.consumer
+             AND i.idempotency_key = l.idempotency_key) THEN 'applied'
+         WHEN l.due_at IS NULL THEN 'held back'
+         WHEN l.due_at = 'infinity' THEN 'dead'
+         WHEN l.failures > 0 THEN 'retrying'
+         ELSE 'due'
+       END AS state,
+       nullif(split_part(call_state(l, c), ',', 1), 'none') AS call_state,
+       l.replay,
+       nullif(l.due_at, 'infinity') AS next_attempt_at,
+       l.attempts,
+       l.reason AS last_error,
+       l.last_dead_at AS last_failed_at,
+       l.discarded_at,
+       l.ordering_key,
+       l.message_id,
+       l.published_at
+FROM transactional_inbox_dead_letter AS l
+LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key;
+
+-- ==== outbox_dead
+-- Events that Pub/Sub has rejected too many times. Later events of the same ordering key wait for them.
+
+CREATE OR REPLACE VIEW outbox_dead AS
+SELECT o.id,
+       q.topic_name AS topic,
+       q.attempts,
+       q.last_error,
+       q.ordering_key,
+       o.created_at
+FROM pubsub_outbox_queue AS q
+JOIN pubsub_outbox AS o ON o.seq = q.seq
+WHERE q.due_at = 'infinity';
+
+-- ==== produce_schedule
+-- The sources that set twinbox.produce.schedule, and when their next run is due.
+
+CREATE OR REPLACE VIEW produce_schedule AS
+SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
+FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
+WHERE schedule <> ''
+  -- A source that was removed is forgotten with its runs.
+  AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
+
+-- ==== produce_watermark_status
+
+CREATE OR REPLACE VIEW produce_watermark_status AS
+SELECT w.topic_name,
+       w.source,
+       'TIMESTAMP' AS type,
+       to_char(w.watermark AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS value,
+       CAST(NULL AS bigint) AS epoch,
+       w.updated_at,
+       CAST(NULL AS text) AS moved_by_run,
+       repair.at AS set_at,
+       repair.who AS set_by,
+       repair.reason AS set_reason,
+       CASE WHEN run.finished_at IS NULL THEN 'running' WHEN run.error IS NULL THEN 'succeeded' ELSE 'failed' END AS last_run_state,
+       run.started_at AS last_run_started_at,
+       run.finished_at AS last_run_finished_at,
+       run.error AS last_run_error,
+       (SELECT CAST(coalesce(sum(coalesce(today.bytes_billed, today.max_bytes_billed)), 0) AS bigint)
+        FROM produce_run AS today
+        WHERE today.topic_name = w.topic_name
+          AND today.source = w.source
+          AND today.started_at >= date_trunc('day', now(), 'UTC')) AS bytes_today
+FROM produce_watermark AS w
+LEFT JOIN LATERAL (
+  SELECT at, who, reason
+  FROM twinbox_audit
+  WHERE action = 'produce_set_watermark'
+    AND ids[1:2] = ARRAY[w.topic_name, w.source]
+  ORDER BY id DESC
+  LIMIT 1) AS repair ON true
+LEFT JOIN LATERAL (
+  SELECT started_at, finished_at, error
+  FROM produce_run
+  WHERE topic_name = w.topic_name
+    AND source = w.source
+    AND backfill = ''
+  ORDER BY started_at DESC
+  LIMIT 1) AS run ON true
+WHERE w.backfill = '';
+
+-- ==== pubsub_outbox_backlog
+-- Events that are not published yet, counted by topic.
+
+CREATE OR REPLACE VIEW pubsub_outbox_backlog AS
+SELECT topic_name,
+       count(*) FILTER (WHERE due_at <= now()) AS due,
+       CAST(0 AS bigint) AS claimed,
+       count(*) FILTER (WHERE due_at > now() AND due_at < 'infinity') AS waiting,
+       count(*) FILTER (WHERE due_at = 'infinity') AS dead,
+       now() - min(due_at) FILTER (WHERE due_at <= now()) AS oldest_due_age
+FROM pubsub_outbox_queue
+GROUP BY topic_name;
+
+-- ==== pubsub_outbox_status
+-- Every event with its state: scheduled, due, waiting for its next attempt, dead, published or discarded.
+
+CREATE OR REPLACE VIEW pubsub_outbox_status AS
+SELECT id,
+       coalesce(event.topic_name, done.topic_name) AS topic_name,
+       coalesce(event.source, done.source) AS source,
+       event.ordering_key,
+       event.created_at,
+       CASE
+         WHEN queue.due_at = 'infinity' THEN 'dead'
+         WHEN queue.due_at > now() THEN 'waiting'
+         WHEN queue.due_at <= now() THEN 'due'
+         WHEN done.message_id IS NOT NULL THEN 'published'
+         WHEN done.discard_reason IS NOT NULL THEN 'discarded'
+       END AS state,
+       queue.due_at,
+       coalesce(queue.attempts, 0) AS attempts,
+       queue.last_error,
+       done.done_at,
+       done.message_id,
+       done.discard_reason,
+       -- The columns below have their names from the first version. Claims are locks now, which no view can show.
+       CAST(NULL AS text) AS lock_id,
+       CAST(NULL AS timestamptz) AS locked_at,
+       queue.due_at AS next_retry_at,
+       CASE WHEN done.message_id IS NOT NULL THEN done.done_at END AS completed_at,
+       -- When an event died is not recorded.
+       CASE WHEN queue.due_at = 'infinity' THEN event.created_at END AS dead_at,
+       CASE WHEN done.discard_reason IS NOT NULL THEN done.done_at END AS discarded_at,
+       CAST(NULL AS text) AS discarded_by
+FROM pubsub_outbox AS event
+FULL JOIN pubsub_outbox_done AS done USING (id)
+LEFT JOIN pubsub_outbox_queue AS queue USING (seq)
+UNION ALL
+SELECT id, topic_name, source, ordering_key, NULL, 'scheduled', due_at, 0, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
+FROM pubsub_outbox_scheduled AS s
+WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
+
+-- ==== reconcile_open
+-- The differences that no later run has covered and found balanced, and that no operator has accepted.
+
+CREATE OR REPLACE VIEW reconcile_open AS
+SELECT id, consumer, name, checked_at, since
+FROM reconcile_result AS d
+WHERE result = 'different' AND accepted_at IS NULL
+  AND NOT EXISTS (SELECT FROM reconcile_result
+                  WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
+                    AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
+
+-- ==== twinbox_failure
+-- Events and messages that are failing or dead. name is their topic or consumer. Those of a group have the same kind of
+-- error, and the same repairs.
+
+CREATE OR REPLACE VIEW twinbox_failure AS
+SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
+       part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
+FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END AS state, m.call_state,
+             CAST(id AS text) AS id, id AS place, l.idempotency_key AS key, l.ordering_key, l.attempts, l.reason AS error,
+             coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
+             least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
+             CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
+             -- NULL instead of false, so that other groups keep their ids.
+             CASE WHEN m.call_state = 'unknown' THEN (
+               SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
+             END AS partly_done
+      FROM transactional_inbox_dead_letter AS l
+      JOIN inbox_message AS m USING (id)
+      -- The states dead and retrying, written so that PostgreSQL can estimate them.
+      WHERE l.discarded_at IS NULL
+        AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
+        -- As a join, PostgreSQL would expect this to leave one row, and choose plans that take minutes for a large group.
+        AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
+      UNION ALL
+      -- When Pub/Sub rejected an event is not recorded.
+      SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
+             CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
+             twinbox_error_kind(coalesce(q.last_error, '')),
+             o.created_at, NULL, nullif(q.due_at, 'infinity'), NULL
+      FROM pubsub_outbox_queue AS q
+      JOIN pubsub_outbox AS o USING (seq)
+      WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;
+
+-- ==== twinbox_hold
+-- Has a row while the database is held: consume and dispatch begin nothing, because they could repeat or skip events.
+
+CREATE OR REPLACE VIEW twinbox_hold AS
+SELECT held_at, active_at AS backup, cause, released,
+       CASE cause
+         WHEN 'copy' THEN 'The database is a copy, as after a recovery, a clone, a dump or a move'
+         WHEN 'timeline' THEN 'The database has been recovered or has failed over, and no running process has confirmed that it lost nothing'
+         WHEN 'lost heartbeat' THEN 'The database has gone back in time: it has lost the heartbeat of a running process'
+         WHEN 'lost work' THEN 'The database has gone back in time: it has lost an event or a call of a running process'
+         ELSE 'The command restore has begun'
+       END AS why,
+       'Run restore, which begins with a dry run (docs/restore.md)' AS advice
+FROM twinbox_database
+WHERE held_at IS NOT NULL;
+
+-- ==== twinbox_pause_status
+-- Each pause, with how many processes have confirmed it, and those that have not. One that has been silent for a minute
+-- counts as ended.
+
+CREATE OR REPLACE VIEW twinbox_pause_status AS
+SELECT part, name, paused_at, who, reason,
+       (SELECT count(*) FROM twinbox_process AS r WHERE r.confirmed = p.id AND seen_at > now() - interval '1 minute') AS confirmed,
+       (SELECT string_agg(process, ', ' ORDER BY process)
+        FROM (SELECT process || CASE WHEN seen_at < now() - interval '15 seconds' THEN ' (does not respond)' ELSE '' END
+              FROM twinbox_process AS r
+              WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id AND seen_at > now() - interval '1 minute'
+              UNION ALL
+              SELECT 'a process of 0.5.0 or earlier, which cannot be paused'
+              FROM transactional_inbox_consumer
+              WHERE p.part = 'consume' AND consumer = p.name AND old_seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
+       (SELECT count(*) FROM twinbox_process AS r
+        WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
+          AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding
+FROM twinbox_pause AS p;
