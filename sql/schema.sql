@@ -865,9 +865,9 @@ FROM twinbox_pause AS p;
 --   Defined in V42, V50.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
---   Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
---   of all these messages, and also if they were settled.
---   Defined in V41, V50.
+--   Makes dead letters of the given stored messages whose calls a restore has left in doubt, marks their calls, and returns
+--   their number. A restore sets anew, to include messages of any age and calls that were settled after an earlier restore.
+--   Defined in V41, V50, V55.
 
 -- call_doubt_advice(its_consumer text) RETURNS text
 --   Says which of the service's records the command call-settle needs.

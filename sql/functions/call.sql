@@ -170,8 +170,8 @@ END
 $$;
 
 -- ==== call_doubt
--- Puts in doubt the calls of those stored messages that are, and makes them dead letters. With anew, as after a restore:
--- of all these messages, and also if they were settled.
+-- Makes dead letters of the given stored messages whose calls a restore has left in doubt, marks their calls, and returns
+-- their number. A restore sets anew, to include messages of any age and calls that were settled after an earlier restore.
 
 CREATE OR REPLACE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
 RETURNS bigint
@@ -181,7 +181,7 @@ SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
 AS $$
-  -- Then inbox-history may have waived any of its calls since the backup.
+  -- new_consumer has a row if the backup shows no work of the consumer. inbox-history may have waived any of its calls since the backup.
   WITH new_consumer AS MATERIALIZED (
     SELECT
     FROM twinbox_restore
@@ -189,53 +189,68 @@ AS $$
       AND NOT inbox_has_applied(its_consumer, CASE WHEN anew THEN 'infinity' ELSE doubt_until END)
       AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND anew AND attempts > 0)
   ),
-  message AS MATERIALIZED (
-    SELECT l.id, key, since, it.route_version, it.files_version,
+  candidate AS (
+    SELECT stored.id, key, since, recorded.route_version, recorded.files_version,
+           call.consumer IS NOT NULL AS has_call,
+           call.doubt IS NULL OR anew AND call.doubt = 'settled' AS can_be_marked,
+           -- Version 0.3.0 stores the response among the message's attributes.
+           call.answer IS NOT NULL OR strpos(CAST(stored.attributes AS text), '"CamelTwinboxAnswer"') <> 0 AS has_response,
+           EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS is_in_inbox,
+           stored.due_at IS NOT DISTINCT FROM 'infinity' AS is_dead_letter,
+           stored.attempts + stored.failures <> 0 AS was_attempted,
+           inbox_has_random_id(stored.attributes) AND inbox_time(stored.attributes, 'outbox_doubt') IS NOT NULL AS may_have_had_another_id,
+           EXISTS (TABLE new_consumer) OR stored.published_at < recorded.began_at AS may_have_been_waived,
+           least(since, call.called_at) <= now() - its_repeat_call AS key_may_have_expired,
+           -- An earlier route may have sent another idempotency key, and earlier settings may have chosen another account.
+           least(since, call.called_at) <= greatest(recorded.call_changed_at, recorded.settings_changed_at) AS call_has_changed
+    FROM unnest(keys) AS key
+    CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS stored
+    LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS call ON true
+    LEFT JOIN transactional_inbox_consumer AS recorded ON recorded.consumer = its_consumer
+    -- The column "since" is the earliest time at which the call may have been made, or NULL if the message is not in doubt.
+    CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, stored.attributes, known_at), CASE WHEN anew THEN known_at END)
+                        FROM coalesce(stored.published_at, stored.last_dead_at) AS known_at OFFSET 0) AS doubt (since)
+  ),
+  in_doubt AS MATERIALIZED (
+    SELECT id, key, since, route_version, files_version,
            CASE
-             WHEN inbox_has_random_id(l.attributes) AND inbox_time(l.attributes, 'outbox_doubt') IS NOT NULL THEN 'unclear'
-             WHEN EXISTS (TABLE new_consumer) OR l.published_at < it.began_at THEN 'unclear'
-             -- A dead letter may have been repeated with a new key. Another route may have sent another key, and other settings may have chosen another account.
-             WHEN l.due_at = 'infinity' OR least(since, c.called_at) <= greatest(now() - its_repeat_call, it.call_changed_at, it.settings_changed_at) THEN 'old'
+             WHEN may_have_had_another_id OR may_have_been_waived THEN 'unclear'
+             -- A dead letter's call is never 'recent', because an operator may have repeated it with a new idempotency key.
+             WHEN is_dead_letter OR key_may_have_expired OR call_has_changed THEN 'old'
              ELSE 'recent'
            END AS doubt
-    FROM unnest(keys) AS key
-    CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS l
-    LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS c ON true
-    LEFT JOIN transactional_inbox_consumer AS it ON it.consumer = its_consumer
-    CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, l.attributes, at), CASE WHEN anew THEN at END)
-                        FROM coalesce(l.published_at, l.last_dead_at) AS at OFFSET 0) AS doubt (since)
+    FROM candidate
     WHERE since IS NOT NULL
-      AND (c.doubt IS NULL OR anew AND c.doubt = 'settled')
-      AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0)
-      -- 0.3.0 keeps a response among the attributes.
-      AND c.answer IS NULL AND strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') = 0
-      -- An operator has to decide about this dead letter first. Its call is put in doubt if it is replayed.
-      AND (l.due_at = 'infinity' AND l.attempts + l.failures = 0 AND c.consumer IS NULL) IS NOT TRUE
+      AND can_be_marked
+      AND NOT is_in_inbox
+      AND NOT has_response
+      -- Skip a dead letter that has had neither an attempt nor a call. Its call is put in doubt if an operator replays it.
+      AND (NOT is_dead_letter OR was_attempted OR has_call)
   ),
-  doubted AS (
-    INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at, doubt, at_most_once, route_version, files_version)
+  marked_calls AS (
+    INSERT INTO transactional_inbox_call AS call (consumer, idempotency_key, called_at, doubt, at_most_once, route_version, files_version)
     SELECT its_consumer, key, since, doubt, its_repeat_call = '0', route_version, files_version
-    FROM message
+    FROM in_doubt
     ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey
     DO UPDATE SET doubt = excluded.doubt,
-                  called_at = least(c.called_at, excluded.called_at),
-                  open_calls = c.open_calls + 1,
-                  -- A refused call may have been made with other settings after the backup.
-                  settings_version = CASE WHEN c.open_calls > 0 THEN c.settings_version END,
-                  -- What was in flight at the time of the backup has ended.
-                  running = CASE WHEN anew THEN '{}' ELSE c.running END,
-                  at_most_once = c.at_most_once OR excluded.at_most_once
+                  called_at = least(call.called_at, excluded.called_at),
+                  open_calls = call.open_calls + 1,
+                  -- Forget the settings of a refused call, because it may have been made with other settings after the backup.
+                  settings_version = CASE WHEN call.open_calls > 0 THEN call.settings_version END,
+                  -- Attempts that were in flight at the time of the backup have ended, so a restore clears them.
+                  running = CASE WHEN anew THEN '{}' ELSE call.running END,
+                  at_most_once = call.at_most_once OR excluded.at_most_once
   ),
-  dead AS (
-    UPDATE transactional_inbox_dead_letter AS l
+  dead_letters AS (
+    UPDATE transactional_inbox_dead_letter AS stored
     SET due_at = 'infinity',
         replay = false,
         last_dead_at = now(),
-        reason = call_doubt_reason(message.doubt) || CASE WHEN l.attempts + l.failures > 0 THEN '. Before that: ' || l.reason ELSE '' END
-    FROM message
-    WHERE l.id = message.id
+        reason = call_doubt_reason(in_doubt.doubt) || CASE WHEN stored.attempts + stored.failures > 0 THEN '. Before that: ' || stored.reason ELSE '' END
+    FROM in_doubt
+    WHERE stored.id = in_doubt.id
   )
-  SELECT count(*) FROM message
+  SELECT count(*) FROM in_doubt
 $$;
 
 -- ==== call_doubt_advice

@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V54. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V55. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
 -- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
