@@ -8,13 +8,13 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the periodic job with which Google's client sends acknowledgements. A client that stops
- * cancels the job and disconnects, which would drop what the job is about to send. Here, cancelling
- * waits for a run that has begun.
+ * Runs the periodic job with which Google's client sends acknowledgements. When the client stops,
+ * it cancels the job and disconnects, which could drop acknowledgements. So this executor makes the
+ * cancellation wait until a running job has finished.
  */
 final class AckScheduler extends ScheduledThreadPoolExecutor {
 
-  /** The client's own default. */
+  /** Google's Pub/Sub client uses this many threads by default. */
   private static final int THREADS = 6;
 
   AckScheduler() {

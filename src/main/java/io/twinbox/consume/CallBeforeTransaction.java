@@ -18,7 +18,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The step of the route attempt that calls an external service, and its condition. */
+/** Calls the external service, as a step of the route {@code attempt}, if the consumer has one. */
 @Component
 @ConditionalOnRouteSet("consume")
 class CallBeforeTransaction implements Predicate, Processor {
@@ -30,7 +30,10 @@ class CallBeforeTransaction implements Predicate, Processor {
   private final JdbcTemplate jdbc;
   private final TransactionTemplate transaction;
 
-  /** Camel's throttle forgets its count if no message ends for 10 seconds. */
+  /**
+   * Limits concurrent transactions, because there are more workers than connections. Camel's
+   * throttle cannot be used: it forgets its count if no message finishes for 10 seconds.
+   */
   private final Semaphore transactions;
 
   CallBeforeTransaction(
@@ -56,14 +59,14 @@ class CallBeforeTransaction implements Predicate, Processor {
 
   @Override
   public void process(Exchange exchange) {
-    // A rollback would forget the call, and it would be made again.
+    // Refuse to call in a transaction: a rollback would erase the record that prevents a repeat.
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       throw Delivery.mishandled();
     }
     Delivery delivery = Delivery.of(exchange);
     delivery.callUnfinished = true;
     doubts.beforeCall(delivery);
-    // The repair outbox-republish sets it.
+    // Only events that outbox-republish has published again have this attribute.
     String createdAt = delivery.message.getAttributesOrDefault("outbox_created_at", null);
     if (createdAt != null && delivery.key != null) {
       calls.republished(delivery.key, createdAt);
@@ -95,7 +98,7 @@ class CallBeforeTransaction implements Predicate, Processor {
             });
   }
 
-  /** Like a handler's transaction, it counts against the limit and does not wait long for locks. */
+  /** Runs a call's SQL lookup, with the same limits on concurrency and lock waits as a handler. */
   private String read(Delivery delivery, ConnectionCallback<String> query) {
     transactions.acquireUninterruptibly();
     try {

@@ -24,11 +24,12 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets one subscription at a time use a consumer's name. With two, as in a consumer's folder that
- * was copied, each event would take effect for one of them only. Processes of the other wait,
- * because a subscription may also have been renamed: then the old ones are about to end.
+ * Lets only one subscription at a time use a consumer's name. Two subscriptions with one consumer
+ * name would share inbox entries, so only one of them would apply each event. A process with the
+ * second subscription waits instead of failing, because the subscription may have been renamed, and
+ * the old processes may be about to stop.
  *
- * <p>A process that fails the {@link StatementCheck} claims nothing, and waits in the same way.
+ * <p>A process that fails the {@link StatementCheck} also waits, without claiming the name.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -42,7 +43,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private final String recordSuffix = SqlResources.read("sql/consume/record-suffix.sql");
   private final JdbcTemplate jdbc;
 
-  /** It needs the Camel context, which would be created without this factory if this needed it. */
+  /** This bean is fetched lazily. Injecting it would create Camel without this route policy. */
   private final ObjectProvider<IdempotentCaller> calls;
 
   private final SettingsVersion settings;
@@ -96,7 +97,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
     try {
       ours = statements.passes() && claim();
     } catch (DataAccessException e) {
-      // An outage, which the routes report.
+      // Ignore a database outage here, because the routes already log it.
       return;
     }
     for (String route : ROUTES) {
@@ -129,7 +130,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       }
     } catch (DataAccessException e) {
       if (SqlState.isSerializationFailure(e)) {
-        // Another process has just claimed the name.
+        // Retry, because another process has claimed the name at the same moment.
         return claim();
       }
       throw e;

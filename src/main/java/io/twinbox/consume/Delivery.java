@@ -14,37 +14,37 @@ import org.apache.camel.Exchange;
 import org.apache.camel.SafeCopyProperty;
 import org.apache.camel.component.google.pubsub.GooglePubsubConstants;
 
-/** A message on its way through the route attempt, fresh from the subscription or stored. */
+/** One attempt's state for a message that is fresh from Pub/Sub or was stored in the database. */
 final class Delivery implements SafeCopyProperty {
 
-  /** The subscription, or the table of stored messages. */
+  /** Where a message comes from: the subscription, or the table of stored messages. */
   interface Source extends AckReplyConsumer {
 
-    /** Applies or stores the message, or throws why it could do neither. */
+    /** Applies or stores the message, and throws if it can do neither. */
     void attempt(Delivery delivery);
 
-    /** False once the process or its route stops. A message that waits is then given up. */
+    /** Returns false once the source stops. Messages that have not started are then nacked. */
     boolean isOpen();
 
-    /** Whether the message is from a table that may have been restored since. */
+    /** Whether the database may have been restored since the message was read from it. */
     default boolean isOutdated() {
       return false;
     }
 
-    /** Whether the message's transaction may take the next stored one of its ordering key. */
+    /** Whether this transaction may also claim the next stored message with its ordering key. */
     default boolean mayTakeNext() {
       return false;
     }
 
-    /** Gets that message from {@code take-stored.sql} after the commit. */
+    /** Receives the next stored message, once the transaction that claimed it has committed. */
     default void tookNext(Map<String, Object> row) {}
   }
 
   /**
    * The row of a stored message.
    *
-   * @param failedAt null if it has only waited for its turn
-   * @param keyAssigned whether its key is from an operator, and not the message's own
+   * @param failedAt when the last attempt failed, or null if the message has never failed
+   * @param keyAssigned whether an operator has assigned the message key
    */
   record Row(long id, Instant failedAt, boolean keyAssigned) {}
 
@@ -52,21 +52,20 @@ final class Delivery implements SafeCopyProperty {
 
   final PubsubMessage message;
 
-  /** Null if the message has no usable key. */
+  /** The message key, or null if the message has no usable one. */
   final String key;
 
-  /** Null if the message is fresh. */
+  /** The row of a stored message, or null if the message is fresh from Pub/Sub. */
   final Row row;
 
   final Source source;
 
-  /** What has become of the consumer's call. */
   final CallOutcome call = new CallOutcome();
 
-  /** The permit for its call. It is set before the attempt, and released by the worker. */
+  /** The permit to call the external service. The worker releases it after the attempt. */
   Permit permit;
 
-  /** Stays set if the call fails, because an edited route may hide that. */
+  /** Stays true after a failed call, so the handler cannot run even if a route hides the error. */
   boolean callUnfinished;
 
   private long memory;
@@ -92,10 +91,10 @@ final class Delivery implements SafeCopyProperty {
   void fill(Exchange exchange) {
     Messages.copy(message, exchange.getMessage());
     if (!keepsOrder) {
-      // It would not be stored either.
+      // Remove the ordering key, which the handler would not get on a retry either.
       exchange.getMessage().removeHeader(GooglePubsubConstants.ORDERING_KEY);
     }
-    // Out of reach of a handler's removeProperties.
+    // Use a safe-copy property, which a handler's removeProperties step cannot remove.
     exchange.getExchangeExtension().setSafeCopyProperty(PROPERTY, this);
   }
 
@@ -104,8 +103,8 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * The ordering key whose stored messages come before this one, or null. A stored message is only
-   * taken when it is the first of its key.
+   * Returns the ordering key whose stored messages must be applied before this message, or null. A
+   * stored message waits for none, because it is claimed only when it is first in its order.
    */
   String waitsFor() {
     return isStored() || !keepsOrder ? null : Messages.orderingKey(message);
@@ -117,14 +116,17 @@ final class Delivery implements SafeCopyProperty {
         "An earlier message with ordering key '%s' has not taken effect".formatted(waitsFor()));
   }
 
-  /** Not retried: that would skip the route consume, and apply what its filter has left out. */
+  /**
+   * Returns the error for built-in routes that were edited unsafely. The message is not retried,
+   * because a retry skips the route {@code consume}, and so any filter that a user has added there.
+   */
   static RetryException mishandled() {
     return new RetryException(
         Retry.NEVER,
         "The built-in routes did not apply the message exactly once. See docs/edit-built-in-routes.md");
   }
 
-  /** Lets it overtake stored messages of its ordering key. */
+  /** Lets this message overtake stored messages that have the same ordering key. */
   void ignoreOrder() {
     keepsOrder = false;
   }
@@ -133,12 +135,12 @@ final class Delivery implements SafeCopyProperty {
     memory = bytes;
   }
 
-  /** The bytes of heap that it will need, or 0 if they are too few to matter. */
+  /** Returns the bytes of heap that applying the message needs, or 0 for a small message. */
   long memory() {
     return memory;
   }
 
-  /** A message gets one try in a shared transaction. */
+  /** Makes the next attempt use its own transaction, after a shared transaction has failed. */
   void stopSharing() {
     mayShare = false;
   }
@@ -147,7 +149,7 @@ final class Delivery implements SafeCopyProperty {
     return mayShare && memory == 0 && !heldBack;
   }
 
-  /** A transaction has been committed that applied it, or found it to be a duplicate. */
+  /** Records the commit of a transaction that applied the message or found it to be a duplicate. */
   void committed() {
     committed = true;
   }
@@ -156,7 +158,7 @@ final class Delivery implements SafeCopyProperty {
     return committed || hasToWait;
   }
 
-  /** Its attempt has ended with storing it. */
+  /** Marks the message as stored for a later attempt. */
   void postpone() {
     hasToWait = true;
   }
@@ -165,7 +167,7 @@ final class Delivery implements SafeCopyProperty {
     return hasToWait && waitsFor() != null;
   }
 
-  /** Has it stored without an attempt, because the message before it in its lane has to wait. */
+  /** Marks the message to be stored unattempted, behind an earlier one with its ordering key. */
   void holdBack() {
     heldBack = true;
   }

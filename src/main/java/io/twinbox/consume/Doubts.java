@@ -19,8 +19,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps messages from repeating what a restore has made the database forget. One that may be in
- * doubt is stored before its first attempt, and the function {@code inbox_doubt_since} decides.
+ * Prevents a message from repeating work whose record a database restore has erased. A message that
+ * may be affected is stored before its first attempt. The SQL function {@code inbox_doubt_since}
+ * then decides whether it is in doubt.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -45,14 +46,17 @@ class Doubts {
     this.consumer = consumer;
   }
 
-  /** Stops work that began before a hold. Only a transaction's connection has been checked. */
+  /**
+   * Throws if the database was put on hold after the attempt began. Call this in a transaction,
+   * because a restore is detected when a connection is opened.
+   */
   void requireNoHold(Delivery delivery) {
     if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {
       throw new RetryException(Retry.IN_TURN, "The database is held, so work that had begun waits");
     }
   }
 
-  /** Throws unless the message may take effect now. */
+  /** Throws if a restore prevents the message from being applied now. */
   void admit(Delivery delivery) {
     requireNoHold(delivery);
     if (!delivery.isStored() && mayBeInDoubt(delivery)) {
@@ -60,7 +64,10 @@ class Doubts {
     }
   }
 
-  /** A message may have been stored when its consumer was not known to make calls. */
+  /**
+   * Marks the call as in doubt if a restore requires that. This is checked again before each call,
+   * because the message may have been stored before its consumer was known to make calls.
+   */
   void beforeCall(Delivery delivery) {
     admit(delivery);
     if (mayBeInDoubt(delivery)) {
@@ -70,9 +77,7 @@ class Doubts {
     }
   }
 
-  /**
-   * @param added the keys of those messages that this transaction has stored
-   */
+  /** Makes dead letters of the newly stored messages that a restore has left in doubt. */
   void afterStoring(List<Delivery> messages, List<String> added) {
     if (!added.isEmpty()
         && messages.stream().anyMatch(this::mayBeInDoubt)

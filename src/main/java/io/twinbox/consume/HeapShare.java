@@ -27,7 +27,7 @@ public final class HeapShare {
     return needed > bytes / 2;
   }
 
-  /** Of all consumers, one at a time may apply a message that needs more than its share. */
+  /** Returns the semaphore that lets only one consumer at a time exceed its share of the heap. */
   Semaphore oversized() {
     return oversized;
   }

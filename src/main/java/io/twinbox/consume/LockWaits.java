@@ -23,10 +23,11 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Cancels statements that wait for a lock, so that their messages wait in the table instead.
+ * Cancels statements that wait too long for a lock. Their messages are stored and retried, which
+ * frees the workers for other messages.
  *
- * <p>A {@code lock_timeout} would not do: a handler's function can catch its error with {@code WHEN
- * OTHERS}, and skip what it had to do. A cancellation is not caught that way.
+ * <p>PostgreSQL's {@code lock_timeout} is unsafe here: a handler's function could catch its error
+ * with {@code WHEN OTHERS}, and commit without its work. That clause does not catch a cancellation.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -34,7 +35,7 @@ class LockWaits {
 
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
-  /** Batches that change the same rows in a different order wait for each other. */
+  /** Shared transactions give up sooner, because they often deadlock with each other. */
   private static final Duration MAX_BATCH_WAIT = Duration.ofMillis(100);
 
   private record Transaction(int pid, long began, Duration patience, boolean mayStay) {}
@@ -67,7 +68,9 @@ class LockWaits {
     }
   }
 
-  /** How many messages may be applied at once. Cancelling them needs a connection, too. */
+  /**
+   * Returns the limit on concurrent transactions, which leaves a connection for cancelling them.
+   */
   int maxTransactions() {
     return maxTransactions;
   }
@@ -78,7 +81,7 @@ class LockWaits {
    * @param delivery null if the transaction is shared
    */
   void watch(Connection connection, Delivery delivery) {
-    // Behind a pooler, the driver knows only a pid that the pooler has made up.
+    // Ask the server for the backend's pid, because a pooler gives the driver a made-up one.
     int pid =
         pids.computeIfAbsent(
             session(connection),
@@ -103,12 +106,12 @@ class LockWaits {
     }
   }
 
-  /** Whether this class has caused the failure. A statement timeout has the same code. */
+  /** Whether the failure comes from a cancelled lock wait, rather than from a statement timeout. */
   boolean cancelled(Throwable failure) {
     if (!SqlState.isCancelled(failure)) {
       return false;
     }
-    // Waits for the statement that has cancelled it.
+    // Wait for a running cancelWaits(), which may not have set lastCancel yet.
     synchronized (this) {
       return lastCancel.isAfter(Instant.now().minusSeconds(5));
     }
@@ -121,7 +124,7 @@ class LockWaits {
     if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.patience.toNanos())) {
       return;
     }
-    // Slow handlers are checked less often than those that wait.
+    // Delay the next check, unless this check finds a statement that is waiting for a lock.
     nextCheck = now + MAX_BATCH_WAIT.toNanos();
     try {
       List<Boolean> waiting =

@@ -10,7 +10,7 @@ import org.apache.camel.ExchangePropertyKey;
 import org.apache.camel.Processor;
 import org.springframework.stereotype.Component;
 
-/** The metric {@code twinbox.event.age}: the time from an event's publication to its effect. */
+/** Records {@code twinbox.event.age}: the time from publishing an event to applying it. */
 @Component
 @ConditionalOnRouteSet("consume")
 class MessageAge implements Processor {

@@ -25,10 +25,10 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet("consume")
 public class MessageKey implements Expression {
 
-  /** The inbox's table has the same limit. */
+  /** The maximum size of a message key, which the inbox table also enforces. */
   private static final int MAX_BYTES = 512;
 
-  /** Longer lists are hashed, so that a service accepts them as an Idempotency-Key. */
+  /** A composite key above this length is hashed, so that it fits an Idempotency-Key header. */
   private static final int MAX_LIST_LENGTH = 200;
 
   private static final String ATTRIBUTES = "attributes.";
@@ -37,7 +37,7 @@ public class MessageKey implements Expression {
   private final List<String> parts;
   private final List<String> fields;
 
-  /** The attribute that is the whole key, or null. */
+  /** The name of the attribute that holds the whole message key, or null for any other key. */
   private final String attribute;
 
   public MessageKey(KeyProperties properties) {
@@ -47,7 +47,7 @@ public class MessageKey implements Expression {
     attribute = isAttribute ? parts.get(0).substring(ATTRIBUTES.length()) : null;
   }
 
-  /** The expression of {@code idempotentConsumer}. */
+  /** Gives the message key to Camel's {@code idempotentConsumer} step. */
   @Override
   public <T> T evaluate(Exchange exchange, Class<T> type) {
     return type.cast(Delivery.of(exchange).key);
@@ -65,7 +65,7 @@ public class MessageKey implements Expression {
           part.startsWith(ATTRIBUTES)
               ? message.getAttributesOrDefault(part.substring(ATTRIBUTES.length()), "")
               : part.equals("message-id") ? message.getMessageId() : payload.getOrDefault(part, "");
-      // Half a surrogate pair would be stored as a question mark.
+      // Reject invalid UTF-16 too, because PostgreSQL would store it as a question mark.
       if (value.isBlank() || value.indexOf('\0') >= 0 || !UTF_8.newEncoder().canEncode(value)) {
         return null;
       }
@@ -74,25 +74,21 @@ public class MessageKey implements Expression {
     if (values.size() == 1) {
       return values.get(0).getBytes(UTF_8).length <= MAX_BYTES ? values.get(0) : null;
     }
-    // A value never contains a colon, and neither does a hash.
+    // Composite keys cannot collide, because neither an escaped value nor a hash contains a colon.
     String list = values.stream().map(ESCAPER::escape).collect(Collectors.joining(":"));
     return list.length() <= MAX_LIST_LENGTH
         ? list
         : Hashing.sha256().hashString(list, UTF_8).toString();
   }
 
-  /**
-   * Lets a handler that reads the key's attribute see a key that an operator has assigned.
-   *
-   * @param key of the stored message, or null
-   */
+  /** Copies the stored key into the key attribute, so a handler sees a key set by an operator. */
   public PubsubMessage withKey(PubsubMessage message, String key) {
     return attribute == null || key == null
         ? message
         : message.toBuilder().putAttributes(attribute, key).build();
   }
 
-  /** Says what is wrong with a message that has no key. */
+  /** Returns the error text for a message that has no usable key. */
   public String requirement() {
     if (attribute != null) {
       return "The message's attribute '%s' must be its idempotency key: 1 to %d bytes, not blank, without NUL"

@@ -20,8 +20,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Divides the heap among messages. As a step of the route attempt, it keeps a message that may not
- * fit from crashing more than one process.
+ * Estimates how much heap a message needs, and keeps a huge message from crashing every process.
+ * Such a message is stored and marked as dead before its attempt, so a crash is not repeated.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -29,7 +29,7 @@ class MessageMemory implements Processor {
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-  /** As bytes, as a string, in a parser's buffer and in a statement. */
+  /** The heap needed per byte of payload, for copies as bytes, string, parser buffer and SQL. */
   private static final int COPIES = 8;
 
   /** How much larger than its text a parsed document can be. */
@@ -41,15 +41,12 @@ class MessageMemory implements Processor {
   private final JdbcTemplate jdbc;
   final HeapShare share;
 
-  /**
-   * @param share is present if the process runs several folders
-   */
   MessageMemory(JdbcTemplate jdbc, Optional<HeapShare> share) {
     this.share = share.orElseGet(() -> new HeapShare(1));
     this.jdbc = jdbc;
   }
 
-  /** Estimates the bytes that a handler needs, or returns 0 if every thread could spare them. */
+  /** Estimates the heap that a handler needs. Returns 0 for a payload too small to matter. */
   long neededFor(ByteString payload, int threads) {
     long size = payload.size();
     return size * MAX_GROWTH * threads < share.forPayloads()
@@ -57,7 +54,7 @@ class MessageMemory implements Processor {
         : size * COPIES + parsedSize(payload);
   }
 
-  /** The bytes of a document's maps, lists and values, without their text. */
+  /** Estimates the heap for a parsed JSON document's maps, lists and values, without their text. */
   private static long parsedSize(ByteString payload) {
     long bytes = 0;
     try (JsonParser json = JSON.createParser(payload.newInput())) {
@@ -77,7 +74,7 @@ class MessageMemory implements Processor {
       }
       return bytes;
     } catch (IOException e) {
-      // Perhaps XML or CSV.
+      // The payload is not JSON, so estimate from its size.
       return Math.max(bytes, payload.size() * (long) COPIES);
     }
   }

@@ -14,8 +14,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 
 /**
- * Takes the ordering keys off messages whose subscription does not deliver them in order. Pub/Sub
- * says with each response whether it does, which the client keeps to itself.
+ * Removes the ordering keys from messages if the subscription has no message ordering. Google's
+ * client does not expose that setting, so this class reads it from Pub/Sub's gRPC responses.
  */
 class OrderingKeys implements MessageReceiver, ClientInterceptor {
 
@@ -48,7 +48,7 @@ class OrderingKeys implements MessageReceiver, ClientInterceptor {
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onMessage(R response) {
-                // A response to a keep-alive may have no properties.
+                // Skip responses without subscription properties, such as keep-alives.
                 if (response instanceof StreamingPullResponse messages
                     && messages.hasSubscriptionProperties()) {
                   ordered = messages.getSubscriptionProperties().getMessageOrderingEnabled();

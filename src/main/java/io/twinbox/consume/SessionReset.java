@@ -9,8 +9,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Undoes what a handler has set for its session, such as a tenant's search path or role, so that
- * the next event does not get it. A rollback alone would keep its advisory locks.
+ * Resets the database session after each message, so that a search path or role that a handler has
+ * set does not leak to the next message. It also follows a rollback, which keeps advisory locks.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -21,7 +21,7 @@ class SessionReset {
   SessionReset(
       DataSource pool, @Value("${spring.datasource.hikari.connection-init-sql}") String init) {
     String reset = SqlResources.read("sql/consume/reset-session.sql");
-    // The pool's statement may set what pg_settings does not list, such as app.tenant.
+    // Repeat connection-init-sql, which may set custom settings that pg_settings does not list.
     sql =
         "DISCARD TEMP;"
             + JdbcClient.create(pool).sql(reset).query(String.class).single()
@@ -29,7 +29,6 @@ class SessionReset {
             + init;
   }
 
-  /** Has the session reset when the current transaction ends. */
   void afterTransaction() {
     GuardedTransactionManager.resetSessionWith(sql);
   }

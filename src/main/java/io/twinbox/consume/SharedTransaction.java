@@ -46,9 +46,7 @@ class SharedTransaction {
     return size;
   }
 
-  /**
-   * Returns the messages that have been applied: none, or all that need not wait for their turn.
-   */
+  /** Applies the messages that are not held back, and returns them. Returns none on a failure. */
   Set<Delivery> apply(List<Delivery> messages) {
     long start = System.nanoTime();
     try {

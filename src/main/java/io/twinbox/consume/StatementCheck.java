@@ -17,11 +17,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps a process from being ready until its handler's statements fit the database, so that a
- * rollout stops while the old pods still work. After that it checks no more: a table that goes away
- * under all pods must not make them all unready.
+ * Keeps a process unready until the database has the tables and permissions that its handler's SQL
+ * needs, so that a rollout stops while the old pods still work. The check ends once it has passed,
+ * because dropping a table must not make all running pods unready.
  *
- * <p>It is a bean of every route set, because the readiness probe names it.
+ * <p>This bean exists in every route set, because the readiness probe names it.
  */
 @Component("statements")
 class StatementCheck implements HealthIndicator {
@@ -44,7 +44,7 @@ class StatementCheck implements HealthIndicator {
     statements = folder.statements();
   }
 
-  /** Returns whether messages may be taken. */
+  /** Returns whether the process may start consuming messages. */
   synchronized boolean passes() {
     if (!isOn || hasFitted) {
       return true;

@@ -29,7 +29,7 @@ import org.apache.camel.spi.PollingConsumerPollStrategy;
 import org.apache.camel.support.service.ServiceHelper;
 import org.springframework.stereotype.Component;
 
-/** Tells the route replay when to take stored messages, and hands them to the workers. */
+/** Tells the route {@code replay} when to claim stored messages, and hands them to the workers. */
 @Component("storedMessages")
 @ConditionalOnRouteSet("consume")
 public class StoredMessages implements PollingConsumerPollStrategy {
@@ -39,7 +39,10 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** For this long an ordering key goes from one message to the next. Then others may be due. */
+  /**
+   * The time for which stored messages with one ordering key are applied back to back. After it,
+   * the poller chooses again, so that other ordering keys do not starve.
+   */
   private static final Duration RUN = Duration.ofMillis(250);
 
   private static final TypeReference<Map<String, String>> STRING_MAP = new TypeReference<>() {};
@@ -52,7 +55,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private final Duration pollInterval;
   private volatile Consumer replay;
 
-  /** The current poll's permits that no message has got yet. */
+  /** The permits that the current poll has acquired, but not yet given to a message. */
   final Queue<Permit> permits = new ConcurrentLinkedQueue<>();
 
   private int inProgress;
@@ -95,10 +98,10 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   }
 
   /**
-   * Pauses unless more messages may be due, such as the next of an ordering key, and returns how
-   * many may be taken. A quarter of the workers stay free for fresh messages.
+   * Waits for the poll interval, unless more stored messages may already be due. Returns how many
+   * to claim, so that a quarter of the workers stay free for messages from Pub/Sub.
    */
-  @SuppressWarnings("WaitNotInLoop") // The scheduler is the loop.
+  @SuppressWarnings("WaitNotInLoop") // Camel's scheduler calls this method in a loop.
   private synchronized int awaitNextPoll() throws InterruptedException {
     if (!mayBeMore) {
       wait(pollInterval.toMillis());
@@ -112,12 +115,12 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     notifyAll();
   }
 
-  /** How many messages {@code take.sql} may take. */
+  /** Returns how many stored messages {@code take.sql} may claim. */
   public int room() {
     return permits.size();
   }
 
-  /** Hands rows of {@code take.sql} to the workers. */
+  /** Hands the stored messages that {@code take.sql} has claimed to the workers. */
   public void start(@Body List<Map<String, Object>> rows) {
     rows.forEach(row -> start(row, permits, System.nanoTime() + RUN.toNanos()));
     if (!rows.isEmpty()) {
@@ -176,7 +179,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return delivery;
   }
 
-  /** A message that is neither applied nor stored again keeps its row, and is due in a minute. */
+  /** The source of a stored message. If its attempt records no result, it is due in a minute. */
   private final class Table implements Delivery.Source {
 
     private final Map<String, Object> row;
@@ -249,7 +252,9 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return false;
   }
 
-  /** Releases the permits that a poll has not used. Otherwise they would count as lost calls. */
+  /**
+   * Releases unused permits, which the throttle would otherwise count as calls with no response.
+   */
   private void endPoll() {
     release(permits);
     pause.end();

@@ -8,8 +8,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A message's key in the current transaction. However the routes are edited, a new key is committed
- * only with one successful run of the handler, and the handler runs only with a new key.
+ * Tracks a message key during its transaction. However users edit the routes, a new key commits
+ * only if the handler has succeeded exactly once, and the handler never runs for a duplicate.
  */
 final class TakenKey implements TransactionSynchronization {
 
@@ -28,7 +28,7 @@ final class TakenKey implements TransactionSynchronization {
     this.delivery = delivery;
   }
 
-  /** Adds a message to the current transaction. Its key counts as new until it is found. */
+  /** Adds a message to the current transaction. Its key counts as new until the insert has run. */
   static TakenKey register(Delivery delivery) {
     TakenKey key = new TakenKey(delivery);
     TransactionSynchronizationManager.bindSynchronizedResource(delivery, key);
@@ -36,7 +36,7 @@ final class TakenKey implements TransactionSynchronization {
     return key;
   }
 
-  /** Returns null unless this thread's transaction has the message. */
+  /** Returns the message's key state, or null if the message is not in the current transaction. */
   static TakenKey of(Delivery delivery) {
     return (TakenKey) TransactionSynchronizationManager.getResource(delivery);
   }
@@ -61,7 +61,7 @@ final class TakenKey implements TransactionSynchronization {
     delivery.committed();
   }
 
-  /** Wraps a step that calls the handler. */
+  /** Wraps the step that runs the handler, so that it runs only once, and only for a new key. */
   static Processor guardHandler(Processor step) {
     return new WatchedStep(step, TakenKey::beforeHandler);
   }
@@ -69,7 +69,7 @@ final class TakenKey implements TransactionSynchronization {
   private static Runnable beforeHandler(Exchange exchange) {
     TakenKey key = of(Delivery.of(exchange));
     if (key != null && key.state == State.HANDLING) {
-      // The handler calls itself.
+      // Allow a handler to call itself recursively.
       return Watcher.NOTHING;
     }
     if (key == null || !key.awaitsHandler()) {

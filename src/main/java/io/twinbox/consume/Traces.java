@@ -32,8 +32,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Makes each run of the route {@code attempt} a span in its message's trace. The span is current
- * meanwhile, which is where log lines and the requests of a call find it.
+ * Creates a span in a message's trace for each attempt to apply it. The span is the current one
+ * during the attempt, so that log lines and outgoing HTTP requests carry its id.
  */
 @Component
 @Conditional(TracesSwitch.class)
@@ -65,7 +65,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
 
   private Span startSpan(Delivery delivery) {
     Map<String, String> attributes = delivery.message.getAttributesMap();
-    // A service's own traceparent wins over that of Google's client.
+    // The emitting service's traceparent overrides the one that Google's client has added.
     Context parent = W3C.extract(Context.root(), attributes, new Attributes("googclient_"));
     return tracer
         .spanBuilder("process " + subscription)
@@ -78,12 +78,12 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
         .setAttribute("messaging.destination.subscription.name", subscription)
         .setAttribute("messaging.message.id", delivery.message.getMessageId())
         .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
-        // Until the handler runs, or something fails.
+        // This outcome is overwritten if the handler runs or the attempt fails.
         .setAttribute(OUTCOME, "duplicate")
         .startSpan();
   }
 
-  /** For a message that is stored without an attempt. */
+  /** Records a span for a message that is held back, and so is stored without an attempt. */
   void heldBack(Delivery delivery) {
     startSpan(delivery).setAttribute(OUTCOME, "waiting").end();
   }
@@ -91,7 +91,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
   private final class SpanPerAttempt extends RoutePolicySupport {
 
     @Override
-    @SuppressWarnings("MustBeClosedChecker") // By onExchangeDone, on the same thread.
+    @SuppressWarnings("MustBeClosedChecker") // onExchangeDone closes the scope on this thread.
     public void onExchangeBegin(Route route, Exchange exchange) {
       Delivery delivery = Delivery.of(exchange);
       delivery.beginTrace(startSpan(delivery).makeCurrent());
@@ -120,7 +120,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
     };
   }
 
-  /** Tells the trigger pubsub_outbox_enqueue what to add to the events that the handler emits. */
+  /** Passes the trace context to the outbox's trigger, which adds it to follow-up events. */
   private void handling() {
     Span.current().setAttribute(OUTCOME, "applied");
     ObjectNode trace = JsonNodeFactory.instance.objectNode();
@@ -128,7 +128,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
     jdbc.queryForList("SELECT set_config('twinbox.trace', ?, true)", trace.toString());
   }
 
-  /** An error's text may quote the payload, so the span has only its type. */
+  /** Records only the error's type in the span, because the error's text may quote the payload. */
   private static void failed(Exception failure) {
     Throwable cause = Throwables.getRootCause(failure);
     if (cause instanceof RetryException wait && wait.retry() == Retry.IN_TURN) {

@@ -10,29 +10,29 @@ public final class CallOutcome {
   static final String SETTLE =
       "Look at the service, then run call-answer or call-never-made. The latter is only safe if the service has carried out no request of the call";
 
-  /** Identifies the attempt in the table of calls. Null if it had nothing to call. */
+  /** The start time that identifies this attempt's call, or null if no call was needed. */
   public Timestamp began;
 
-  /** What the handler gets. Null if there is none, or the route has made no request. */
+  /** The response that the handler receives, or null if there is none. */
   public String response;
 
   /**
-   * Whether this attempt has certainly had no effect at the service. Its response is then not
-   * stored, so that the next attempt runs the call again.
+   * Whether it is certain that this attempt has changed nothing at the external service. If so, no
+   * response is stored, and the next attempt runs the call again.
    */
   public boolean notCarriedOut;
 
   /** Whether the call has failed after one of its requests had succeeded. */
   public boolean partlyDone;
 
-  /** Runs in the transaction that stores the message, if the attempt fails after its call. */
+  /** Discards the call's saved lookup results. It runs when a failed message is stored. */
   public Runnable releaseRows = () -> {};
 
   /**
-   * Takes over a call that was made before {@code call.camel.yaml} was removed.
+   * Uses the record of a call that was begun before {@code call.camel.yaml} was removed.
    *
-   * @param answer the stored response, or null
-   * @param isOpen whether a request may have taken effect
+   * @param response the stored response, or null
+   * @param isOpen whether the external service may have acted on a request
    */
   public void ofRemovedRoute(String answer, boolean isOpen) {
     response = answer == null ? response : answer;

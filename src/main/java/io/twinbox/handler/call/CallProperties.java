@@ -17,7 +17,7 @@ public record CallProperties(
     return repeatCall.isZero();
   }
 
-  /** A number without a unit would be milliseconds. */
+  /** Rejects very short durations, because Spring reads a number without a unit as milliseconds. */
   @AssertTrue(message = "repeat-call must be 0s or at least a minute, with a unit, such as 23h")
   boolean isRepeatCallUsable() {
     return repeatCall == null || atMostOnce() || repeatCall.toMinutes() >= 1;

@@ -31,12 +31,10 @@ import org.springframework.core.env.EnumerablePropertySource;
 /** Finds the settings that a call reads. Any of them may select the service or the account. */
 public final class CallSettings {
 
-  /**
-   * @param isOfProcess whether it is read with env or sys, and so not through Spring's settings
-   */
+  /** A setting that a call reads: from the process with env or sys, or else through Spring. */
   public record Use(String name, boolean isOfProcess) {}
 
-  /** Matches a setting's name, and the start of an expression that completes the name. */
+  /** Matches a reference to a setting. Group 2 is set if an expression completes the name. */
   private static final Pattern USE =
       Pattern.compile(
           "(?:"
@@ -45,7 +43,7 @@ public final class CallSettings {
 
   private static final Pattern SSL_BUNDLE = Pattern.compile("sslBundle=([\\w.-]+)");
 
-  /** These differ between the processes of one consumer. */
+  /** These settings are ignored, because they differ between the processes of one consumer. */
   private static final Pattern IGNORED = Pattern.compile("twinbox\\..*|(?i:HOSTNAME|POD.NAME)");
 
   private final CamelContext camel;
@@ -57,7 +55,7 @@ public final class CallSettings {
     this.environment = environment;
   }
 
-  /** Returns the values by the names of their environment variables, wherever they are set. */
+  /** Returns the values of the call's settings, keyed by their names as environment variables. */
   static SortedMap<String, String> of(ConsumerFolder folder, ConfigurableEnvironment environment) {
     CallSettings settings = new CallSettings(folder.camel(), environment);
     texts(folder).forEach(settings::addFrom);
@@ -69,7 +67,7 @@ public final class CallSettings {
         folder.callRoutes().stream().map(RouteVersion::stepsOf), folder.otherCallTexts().stream());
   }
 
-  /** Returns what the call of a folder reads, including its SSL bundles, and starts nothing. */
+  /** Returns the settings and SSL bundles that a consumer's call reads, without starting it. */
   public static List<Use> usesOfCall(ConfigurableEnvironment environment) {
     Path dir = TopicSettings.folder(environment);
     DataSource none = new PGSimpleDataSource();
@@ -78,7 +76,7 @@ public final class CallSettings {
       folder.standInForSecrets();
       folder.guard(none, null);
     } catch (StartupException e) {
-      // The folder reports its mistakes when it starts, unless it is left out.
+      // Ignore errors in the consumer's routes here. They are reported when the consumer starts.
     }
     String text =
         folder.callRoutes().isEmpty()
@@ -86,7 +84,7 @@ public final class CallSettings {
             : texts(folder).collect(Collectors.joining("\n"));
     folder.camel().stop();
     List<Use> uses = new ArrayList<>(usesIn(text, environment));
-    // If a setting names the bundle, it could be any of them.
+    // If the SSL bundle's name is itself a placeholder, include the settings of every bundle.
     Stream.concat(
             SSL_BUNDLE.matcher(text).results().map(use -> use.group(1) + "."),
             text.contains("sslBundle={{") ? Stream.of("") : Stream.empty())
@@ -123,7 +121,7 @@ public final class CallSettings {
         .ifPresent(value -> values.put(SettingNames.variable(name), requireDecoded(name, value)));
   }
 
-  /** Java replaces the bytes that it cannot decode, so the service would get another value. */
+  /** Rejects a value that Java could not decode, because the service would get a corrupted one. */
   private static String requireDecoded(String name, String value) {
     if (value.contains("\uFFFD")) {
       throw new StartupException(

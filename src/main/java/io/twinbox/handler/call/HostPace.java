@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns from a host's responses when it may get the next call. {@link Pace} synchronises access.
+ * The circuit breaker and adaptive rate limit of one host. {@link Pace} synchronises access.
  *
- * <p>If several messages fail and none succeeds, the host is unavailable: one message tries each
- * second. A message that fails while others succeed says nothing about the host, and backs off on
- * its own.
+ * <p>If several messages fail and none succeeds, the host counts as unavailable, and gets one probe
+ * per second. A message that fails while others succeed backs off alone, and does not slow the
+ * host.
  */
 final class HostPace {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
@@ -33,7 +33,7 @@ final class HostPace {
   /** The keys of messages that have failed since the last success. */
   private final Set<String> failing = new HashSet<>();
 
-  /** The ordering keys that have got a Retry-After since the last success, and when it ends. */
+  /** The end of each Retry-After since the last success, by ordering key or else by message key. */
   private final Map<String, Instant> askedToWait = new HashMap<>();
 
   private Instant lastSuccess = Instant.MIN;
@@ -95,7 +95,7 @@ final class HostPace {
     if (askedToWait.size() < PAUSE_THRESHOLD) {
       return;
     }
-    // One customer's long wait must not extend a short limit of the whole account.
+    // Use the third-longest Retry-After, so that one customer's long wait does not stop all calls.
     Instant end =
         askedToWait.values().stream().sorted().toList().get(askedToWait.size() - PAUSE_THRESHOLD);
     limit.pauseUntil(end);

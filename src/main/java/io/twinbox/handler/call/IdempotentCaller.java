@@ -22,13 +22,13 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Calls an external service for a message, before its transaction, if the consumer has a {@code
+ * Calls an external service before a message's transaction, if the consumer has a {@code
  * call.camel.yaml}.
  *
  * <p>The service recognises a repeated request by its idempotency key. So a call whose outcome is
  * unknown can be repeated, but only by the same route with the same settings, and while the service
- * remembers the key. If the service knows no keys, the call is made at most once, and an operator
- * decides about the rest.
+ * remembers the key. If the service does not support idempotency keys, the call is made at most
+ * once, and an operator settles unknown outcomes.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -61,7 +61,7 @@ public class IdempotentCaller {
 
   private volatile boolean hasRoute;
 
-  /** Null if the consumer makes no calls, and until its folder is loaded. */
+  /** The version of the call's route. It is null until one is loaded. */
   private volatile RouteVersion routeVersion;
 
   private volatile String keySuffix;
@@ -97,7 +97,7 @@ public class IdempotentCaller {
     return hasRoute;
   }
 
-  /** What a restore has to know of the consumer's call. The fields are null if it has none. */
+  /** The facts about the call that a restore needs. They are null if the consumer has no call. */
   public record Description(
       Long repeatSeconds, String routeVersion, String filesVersion, String keySuffix) {}
 
@@ -112,16 +112,16 @@ public class IdempotentCaller {
     return pace;
   }
 
-  /** Notes that an event was published before, so its call may have been made since this time. */
+  /** Records that an event was republished, so its call may have been made since the given time. */
   public void republished(String key, String since) {
     openCalls.republished(key, since);
   }
 
   /**
-   * Makes the call, unless its response is known, or the message is a duplicate or has to wait.
+   * Makes the call, unless its response is stored, or the message is a duplicate or is held back.
    *
-   * @param request copies the message into that of the route
-   * @param tables reads the consumer's tables as they are now
+   * @param request fills the Camel message that the call's route starts with
+   * @param tables runs the call's SQL lookups against the consumer's tables
    */
   public void call(
       Event event,
@@ -136,7 +136,7 @@ public class IdempotentCaller {
             : openCalls.begin(event, version, settings.hash());
     if (known != null) {
       outcome.began = known.began();
-      // An operator may have corrected the response.
+      // Prefer the response in the table of calls, because an operator may have corrected it.
       outcome.response = known.answer() == null ? outcome.response : known.answer();
     }
     if (known == null || outcome.response != null) {
@@ -181,7 +181,7 @@ public class IdempotentCaller {
     if (known.maybeBusy()) {
       return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
     }
-    // After a replay, the operator still needs the first error, and its group.
+    // Keep the original error after a replay, so that the message stays in its group of failures.
     return new RetryException(
         Retry.NEVER,
         known.finalError() != null
@@ -191,7 +191,7 @@ public class IdempotentCaller {
                 known.partlyDone()));
   }
 
-  /** Failures are grouped by how their text begins. */
+  /** Gives partly made calls a different prefix, because errors are grouped by their beginning. */
   private static String leftToOperator(String error, boolean partlyDone) {
     return partlyDone
         ? "An earlier request has succeeded, so the call is never repeated. %s. %s"
@@ -229,7 +229,7 @@ public class IdempotentCaller {
       }
       RuntimeException lookup = call.failedLookup();
       if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
-        // It says nothing about the service or the message.
+        // Rethrow a temporary local failure, so it counts against neither service nor message.
         throw lookup;
       }
       Retry retry = permit.failed(event, e);

@@ -11,7 +11,10 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
-/** Finds the suffix of the idempotency key by which one row of an export shows a whole call. */
+/**
+ * Finds the fixed suffix that a route appends to the idempotency key. With it, {@code call-settle}
+ * can match a row of the external service's export to a whole call.
+ */
 final class KeySuffix {
 
   private static final Pattern FIXED =
@@ -20,7 +23,7 @@ final class KeySuffix {
 
   private KeySuffix() {}
 
-  /** Returns null unless the call certainly has one request, and always the same suffix. */
+  /** Returns the suffix, or null if it can vary or the call may send several requests. */
   static String of(CamelContext camel, List<RouteDefinition> routes) {
     List<String> keys =
         Steps.of(routes).stream()
@@ -44,7 +47,7 @@ final class KeySuffix {
     return key.matches() ? key.group(1) : null;
   }
 
-  /** Counts the requests on the longest way through these steps. */
+  /** Counts the HTTP requests on the longest path through these steps. */
   private static int requests(CamelContext camel, List<ProcessorDefinition<?>> steps) {
     int count = 0;
     for (ProcessorDefinition<?> step : steps) {

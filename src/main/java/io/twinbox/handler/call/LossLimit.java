@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Limits how many calls can be lost to an outage, if a call whose outcome is unknown becomes a dead
- * letter.
+ * Limits how many dead letters an outage causes with {@code repeat-call=0s}, where every call with
+ * an unknown outcome becomes one.
  *
  * <p>Each call spends a credit, and a success earns two. So a backlog starts with five calls, and
- * speeds up only while they succeed. Without credit, single probes follow at growing pauses.
+ * speeds up only while they succeed. Without credit, single probes are sent with a growing backoff.
  */
 final class LossLimit {
 
   private static final int MAX_CREDIT = 5;
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
-  /** The alert TwinboxCallsFailing needs a failure in every five minutes. */
+  /** Probes stay under five minutes apart, so that the alert TwinboxCallsFailing keeps firing. */
   private static final Duration MAX_PAUSE = Duration.ofMinutes(4);
 
   private int credit = MAX_CREDIT;
@@ -36,7 +36,7 @@ final class LossLimit {
     }
   }
 
-  /** The turn has made no request, or only requests that certainly had no effect. */
+  /** Returns the credit of a call that has certainly changed nothing at the external service. */
   void refund() {
     credit = Math.min(credit + 1, MAX_CREDIT);
   }

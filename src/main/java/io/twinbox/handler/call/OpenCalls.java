@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** The table of calls whose messages have not taken effect yet. All pods share it. */
+/** Reads and writes the table of calls whose messages have not been applied yet. */
 @Component
 @ConditionalOnRouteSet("consume")
 class OpenCalls {
@@ -43,20 +43,23 @@ class OpenCalls {
   }
 
   /**
+   * What the database knows about a call when a new attempt begins. The "open attempt" is the first
+   * earlier attempt whose outcome is unknown.
+   *
    * @param key the idempotency key
-   * @param answer the response to an earlier attempt, or null
-   * @param firstMade the time of the first attempt whose outcome is unknown
-   * @param forgotten whether the service may have forgotten that attempt's key, or never knew it
-   * @param routeChanged whether another version of the route made that attempt
-   * @param settingsChanged whether that attempt may have gone to another service or account
+   * @param response the response to an earlier attempt, or null
+   * @param firstMade the time of the open attempt
+   * @param forgotten whether the service may not remember the open attempt's idempotency key
+   * @param routeChanged whether another version of the route made the open attempt
+   * @param settingsChanged whether the open attempt may have gone to another service or account
    * @param maybeBusy whether the service may still be processing an earlier attempt
-   * @param began identifies this attempt
-   * @param waived whether the event is history, for which no call is made
-   * @param atMostOnce whether this process, or the one that made that attempt, repeats no call
-   * @param finalError the error that has left the call to an operator, or null
+   * @param began the start time, which identifies the new attempt
+   * @param waived whether an operator has decided to apply the message without its call
+   * @param atMostOnce whether the new attempt or the open attempt has repeat-call=0s
+   * @param finalError the error that made the message a dead letter, or null
    * @param partlyDone whether a request of an earlier attempt has succeeded
-   * @param keptRows the lookups of earlier attempts as JSON, or null
-   * @param doubt why a restore has left the call to an operator, or null
+   * @param keptRows the saved lookup results of earlier attempts as JSON, or null
+   * @param doubt why the call is in doubt after a restore, or null
    */
   record Known(
       String key,
@@ -74,7 +77,7 @@ class OpenCalls {
       String keptRows,
       String doubt) {}
 
-  /** Records that a message's call begins. Returns null if the message has nothing to call. */
+  /** Records a new attempt. Returns null if no call may be made, as for a duplicate message. */
   Known begin(Event event, RouteVersion routeVersion, String settingsVersion) {
     return jdbc.sql(begin)
         .param("consumer", consumer)
@@ -108,7 +111,7 @@ class OpenCalls {
         .orElse(null);
   }
 
-  /** Returns the consumer's tables and the call's kept rows, as one attempt uses them. */
+  /** Gives an attempt access to the consumer's tables and to the call's saved lookup results. */
   Lookups.Database database(String key, Known attempt, Lookups.Database tables) {
     Map<String, Object> call = Map.of("consumer", consumer, "key", key, "began", attempt.began());
     return new Lookups.Database() {
@@ -139,7 +142,8 @@ class OpenCalls {
         try {
           jdbc.sql(partlyDone).params(call).update();
         } catch (DataAccessException ignored) {
-          // Stopping now would leave the call half done. If it fails, end.sql records this too.
+          // Continue, so that the call is not left half made. If the call fails later, end.sql
+          // records that a request has succeeded.
         }
       }
     };

@@ -16,12 +16,12 @@ import java.util.Set;
 import org.apache.hc.core5.http.HttpStatus;
 
 /**
- * Decides when the next message may call the service. Until it gets a {@link Permit}, a message
- * stays in Pub/Sub.
+ * Decides when the next message may call the external service, by handing out {@link Permit}s. A
+ * message without a permit occupies no worker, and is not acknowledged.
  *
- * <p>If the route has one host, permits follow that host's {@link HostPace}. Otherwise, a message's
- * host is known only just before its request, and the message is stored if that host is not ready.
- * Calls that are made at most once also have a {@link LossLimit}.
+ * <p>If the route has one host, permits follow that host's {@link HostPace}. With several hosts, a
+ * message's host is known only just before its request, and the message is stored if that host is
+ * not ready. Calls that are made at most once also have a {@link LossLimit}.
  */
 public final class Pace {
   private final InstantSource clock;
@@ -64,14 +64,14 @@ public final class Pace {
   }
 
   /**
-   * During an outage, every other probe is the newest message: the oldest ones may fail for reasons
-   * of their own.
+   * Whether the newest message should probe an unavailable host. Every second probe uses the
+   * newest, because the oldest messages may keep failing after the host has recovered.
    */
   public synchronized boolean newestIsNext() {
     return isUnavailable() && probesWithNewest;
   }
 
-  /** Whether a stored message goes next if a fresh one is also waiting. The two kinds alternate. */
+  /** Whether the next permit goes to a stored message. They alternate with those from Pub/Sub. */
   public synchronized boolean storedAreNext() {
     return storedAreNext;
   }
@@ -87,7 +87,7 @@ public final class Pace {
     return Duration.between(now, next).toNanos();
   }
 
-  /** Returns null if no message may begin now. */
+  /** Returns a permit, or null if no call may begin now. */
   public synchronized Permit tryAcquire(boolean stored) {
     Instant now = clock.instant();
     if (nanosUntilPermit(now) > 0) {
@@ -120,7 +120,10 @@ public final class Pace {
       }
     }
 
-    /** The permit includes one slot. Further requests go ahead of the messages that wait. */
+    /**
+     * Waits until requests-per-second allows another request. A call's first request never waits,
+     * and its later requests have priority over messages that have no permit yet.
+     */
     @Override
     public void awaitSlot() {
       Duration wait;
@@ -137,7 +140,7 @@ public final class Pace {
       synchronized (Pace.this) {
         if (hasSeveralHosts && !name.equals(hostName)) {
           Instant now = clock.instant();
-          // A call ends at an outage, so the host of its previous request is available.
+          // The previous request's host is available, because an outage would have ended the call.
           host.responded(now);
           host = hosts.computeIfAbsent(name, unknown -> new HostPace());
           Duration wait = Duration.between(now, host.nextCall(now));
@@ -174,7 +177,7 @@ public final class Pace {
     Retry failed(Event event, CallException failure) {
       boolean isLost = atMostOnce && failure.isEffective();
       if (!isLost && !failure.isOutage() && failure.status() == 0) {
-        // A step of the route has failed, which says nothing about the host.
+        // The route itself has failed, so count the failure against the message, not the host.
         return Retry.COUNTED;
       }
       synchronized (Pace.this) {
@@ -185,13 +188,14 @@ public final class Pace {
           return Retry.NEVER;
         }
         losses.refund();
-        // A revoked API key gets 403, and so may a single forbidden payment.
+        // Treat 403 as a possible outage, because a revoked API key causes it for every call.
         if (!failure.isOutage() && failure.status() != HttpStatus.SC_FORBIDDEN) {
           host.responded(now);
           return Retry.COUNTED;
         }
         probesWithNewest ^= !stored;
-        // Stored messages can exceed the limit, too. So a message's first 429 always counts.
+        // Count a message's first 429 against the host even on a retry, because retries alone can
+        // exceed the host's rate limit.
         if ((failure.isRateLimit() && limitedBefore.add(event.key())) || !host.failsAlone(event)) {
           host.noteRetryAfter(hostName, event, failure, now);
           host.slowDown(event, failure, began, now);
@@ -200,7 +204,7 @@ public final class Pace {
       }
     }
 
-    /** Lets the next message begin at once, unless this one's call has tested the host. */
+    /** Makes an unused permit available to the next message. Does nothing for a used permit. */
     public void release() {
       synchronized (Pace.this) {
         if (isSpent) {

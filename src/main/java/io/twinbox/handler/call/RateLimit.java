@@ -6,20 +6,23 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Finds the rate that a service allows. When a quarter of the last 32 calls have got a 429, it is a
- * little below the number of calls that the service accepted in the second before. It then rises,
- * slowly at first, until that happens again. Fewer 429s concern single customers or objects.
+ * Learns the rate that a service allows. When a quarter of the last 32 calls have got a 429, the
+ * limit drops a little below the rate that the service accepted in the last second. It then rises,
+ * slowly at first. Occasional 429s are ignored, because they concern single customers or objects.
  *
- * <p>Camel's throttle and resilience4j's RateLimiter need to be told the rate.
+ * <p>Camel's throttle and resilience4j's RateLimiter cannot be used, because they need a fixed
+ * rate.
  */
 final class RateLimit {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** A turn that was missed by this much can still be taken: threads wake up late. */
+  /** A call may start this late without lowering the rate, because threads wake up late. */
   private static final Duration SLACK = Duration.ofMillis(20);
 
-  /** The rate doubles in the first such period, and is 16 times as high after the second. */
+  /**
+   * After a slowdown, the rate doubles in this time, and is 16 times as high in twice this time.
+   */
   private static final double RECOVERY_MILLIS = 4_000;
 
   /** When the calls of the last second began, without those that got a 429. */
@@ -71,7 +74,7 @@ final class RateLimit {
     refusals = refusals << 1 | 1;
     if (Integer.bitCount(refusals) >= Integer.SIZE / 4) {
       allowed = accepted.size();
-      // The service's window may have some time to run.
+      // Pause briefly, because the service's current rate-limit window may not have ended yet.
       pauseUntil(now.plusMillis(100));
       recoversFrom = pausedUntil;
     }

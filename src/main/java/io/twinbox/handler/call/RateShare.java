@@ -41,7 +41,7 @@ class RateShare {
     try {
       divide();
     } catch (DataAccessException ignored) {
-      // An outage, which the routes report. No call begins during it.
+      // Keep the old share during a database outage. The routes log it, and no call can begin.
     }
   }
 

@@ -7,15 +7,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * This pod's share of twinbox.consume.requests-per-second. The clock is divided into slots, which
- * go to the pods in turn. If each pod only kept its own rate, their requests would come in bunches.
+ * This pod's share of twinbox.consume.requests-per-second. Time is divided into slots of one
+ * request, which go to the pods round-robin. Independent limits would let requests come in bursts.
  */
 final class RequestSlots {
 
-  /** Leaves room for requests that take longer than others to reach the service. */
+  /** Slots are this much longer than needed, so that network jitter does not break the limit. */
   private static final double MARGIN = 1.15;
 
-  /** A slot can still be used this late, and so can one that was given back. */
+  /** How long a missed or released time slot can still be used. */
   private static final Duration SLACK = Duration.ofMillis(60);
 
   private long periodNanos;
@@ -23,9 +23,7 @@ final class RequestSlots {
   private Instant notBefore = Instant.EPOCH;
   private Instant spareUntil = Instant.EPOCH;
 
-  /**
-   * @param position of this pod among them, from 0
-   */
+  /** Sets the rate of all pods together, and this pod's position among them, counted from 0. */
   void share(double perSecond, int pods, int position) {
     long slot = (long) (1e9 * MARGIN / perSecond);
     periodNanos = slot * pods;
@@ -50,7 +48,7 @@ final class RequestSlots {
     return slot;
   }
 
-  /** Otherwise the limit would also apply to messages that make no request. */
+  /** Releases an unused slot, so that messages which send no request are not rate-limited. */
   void giveBack(Instant now) {
     spareUntil = now.plus(SLACK);
   }

@@ -19,20 +19,20 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * Identifies the steps of {@code call.camel.yaml}. Any of them may affect the idempotency key,
+ * A fingerprint of the steps of {@code call.camel.yaml}. Any step may affect the idempotency key,
  * which can be in any header or in the body.
  *
- * @param hash databases keep it, so its calculation must not change
+ * @param hash the hash of the steps. Databases store it, so its calculation must not change
  * @param oneSuffix whether at most one step sets the header Idempotency-Key
- * @param files the same for its templates, its further routes and the jars; null if it has none
+ * @param files the hash of the call's templates, other routes and jars, or null if it has none
  */
 record RouteVersion(String hash, boolean oneSuffix, String files) {
 
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
   /**
-   * 0.6.0 escapes some bodies differently, which changes a key that is made of the body. The hash
-   * then differs too, so that neither version repeats the other's open call.
+   * Hashes a route twice if its idempotency key is derived from the body. Version 0.6.0 escapes
+   * some bodies differently, so neither version may repeat a call that the other has begun.
    */
   static RouteVersion of(ConsumerFolder folder) {
     RouteVersion version = of(folder.callRoutes(), folder.callFiles());
@@ -41,9 +41,7 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
         : version;
   }
 
-  /**
-   * @param routes call.camel.yaml, and then the further files
-   */
+  /** Computes the fingerprint. The first of the routes must be {@code call.camel.yaml}. */
   static RouteVersion of(List<RouteSource> routes, List<Path> files) {
     List<String> steps = routes.stream().map(RouteVersion::stepsOf).toList();
     List<String> others =
@@ -63,7 +61,7 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
     return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 16);
   }
 
-  /** A jar that is built again from the same source has other dates, and the same content. */
+  /** Returns the content to hash. A jar's dates are left out, because a rebuild changes them. */
   private static String content(Path file) {
     try {
       if (!file.toString().endsWith(".jar")) {
@@ -85,7 +83,7 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
   private static Object steps(Object node) {
     if (node instanceof Map<?, ?> mapping) {
       Map<String, Object> options = new TreeMap<>();
-      // In `parameters`, these names are those of a query.
+      // Keep id, description and note inside `parameters`, where they are part of the URL's query.
       mapping.forEach(
           (name, value) ->
               options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));

@@ -31,7 +31,7 @@ public class SettingsVersion {
   private final ConfigurableEnvironment environment;
   private final String consumer;
 
-  /** Null if the consumer makes no calls. */
+  /** The settings that the call reads, or null if the consumer makes no calls. */
   private volatile Map<String, String> values;
 
   private volatile String hash;
@@ -61,7 +61,7 @@ public class SettingsVersion {
     return known == null ? record() : known;
   }
 
-  /** Records the hash as the consumer's, and returns it. A restore may have replaced the salt. */
+  /** Stores the hash and returns it. The salt is read again, because a restore may change it. */
   public synchronized String record() {
     if (values != null) {
       String stored = jdbc.sql(READ_SALT).param(consumer).query(String.class).single();

@@ -26,7 +26,7 @@ import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** One run of {@code call.camel.yaml}. Tracks whether its HTTP requests may have taken effect. */
+/** One execution of {@code call.camel.yaml}. It tracks whether the service may have acted. */
 public final class RequestSequence {
 
   /** Decides when the call's requests may be sent. */
@@ -53,7 +53,7 @@ public final class RequestSequence {
   private final boolean maybeBusy;
   private final boolean atMostOnce;
 
-  /** The requests that may have been carried out. */
+  /** The URL and idempotency key of each request that the service may have acted on. */
   private final Set<List<String>> identities = new HashSet<>();
 
   private final Lookups.Database database;
@@ -72,17 +72,19 @@ public final class RequestSequence {
   private boolean outage;
   private RuntimeException failedLookup;
 
-  /** The last response whose status its step calls final. */
+  /** The last error response whose status the route has declared as not worth a retry. */
   private Exception finalRefusal;
 
-  /** The host of the last request, if it came from a header. Otherwise, the step names it. */
+  /** The last request's host, for error messages. It is null unless a header chose the host. */
   private String chosenHost;
 
   private Throttle throttle = new Throttle() {};
 
   /**
+   * Begins a call with the given idempotency key.
+   *
    * @param maybeBusy whether the service may still be processing an earlier request with this key
-   * @param atMostOnce whether the service would carry out a repeated request again
+   * @param atMostOnce whether the service would act on a repeated request again
    */
   public RequestSequence(
       String key, boolean maybeBusy, boolean atMostOnce, Lookups.Database database) {
@@ -100,7 +102,7 @@ public final class RequestSequence {
 
   void begin(Exchange exchange) {
     payload = exchange.getMessage().getBody();
-    // Otherwise a string body would be sent in Latin-1.
+    // Set UTF-8, because Camel would send a string body in Latin-1.
     exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
     exchange.setProperty(PROPERTY, this);
     exchange.setProperty(LookupStep.TABLES, (LookupStep.Tables) this::read);
@@ -120,12 +122,15 @@ public final class RequestSequence {
     }
   }
 
-  /** Reads rows that are not kept. */
+  /** Runs a lookup whose result is not saved for later attempts. */
   String readAfresh(ConnectionCallback<String> query) {
     return database.query(query);
   }
 
-  /** Without its rows, this attempt would make different requests from the next one. */
+  /**
+   * Ends the call after a failure on Twinbox's side, such as a failed lookup. A route that went on
+   * without the lookup's rows could send different requests than the next attempt.
+   */
   private RuntimeException lookupFailed(RuntimeException failure) {
     fatal = failure;
     failedLookup = failure;
@@ -140,12 +145,12 @@ public final class RequestSequence {
     return failure;
   }
 
-  /** Returns why a statement has failed or a request was postponed, or null. */
+  /** Returns the failure of a lookup or the reason why a request was postponed, or null. */
   public RuntimeException failedLookup() {
     return failedLookup;
   }
 
-  /** Makes the message a request, which the caller then sends. */
+  /** Prepares the exchange's message as the next HTTP request, which the caller then sends. */
   Request request(Exchange exchange, RequestOptions options) throws Exception {
     if (fatal == null
         && options.ownClient()
@@ -155,7 +160,7 @@ public final class RequestSequence {
       fatal = new IllegalStateException(OWN_CLIENT);
     }
     if (fatal != null) {
-      // For example, a second provider must not charge while the first one may have.
+      // Send nothing more: a fallback provider must not charge if the first one may have charged.
       throw fatal;
     }
     if (hasSucceeded && !isSuccessRecorded) {
@@ -174,7 +179,7 @@ public final class RequestSequence {
     return new Request(exchange, options);
   }
 
-  /** Notes that a step has set the body. */
+  /** Records that a step of the route has set the body. */
   void setBody(Exchange exchange) {
     hasSetBody = true;
     WithheldValues.of(exchange).keepBody(exchange);
@@ -197,22 +202,22 @@ public final class RequestSequence {
     return hasSent;
   }
 
-  /** Lets the next attempt read again the rows that no request depends on. */
+  /** Discards saved lookup results that no request has used, so the next attempt reads new ones. */
   public void releaseRows() {
     lookups.release();
   }
 
-  /** Whether the service has carried out a request that may change something. */
+  /** Whether a request other than a GET or a HEAD has succeeded. */
   public boolean hasSucceeded() {
     return hasSucceeded;
   }
 
-  /** If not, the body is still the event's payload. */
+  /** Whether the body is the call's result, rather than still the event's payload. */
   boolean hasResponse() {
     return hasRequested || hasSetBody;
   }
 
-  /** Throws the failure if there is no response. */
+  /** Ends the call, and throws a {@link CallException} if it has failed. */
   void end(Exchange exchange) {
     Exception failure = fatal == null ? exchange.getException() : fatal;
     try {
@@ -229,7 +234,7 @@ public final class RequestSequence {
       boolean namesHost = chosenHost != null && (outage || HttpFailure.status(failure) > 0);
       throw new CallException(
           outage
-              // The route is being reloaded.
+              // A route that is being reloaded also counts as an outage.
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
           effective,
           (step == null ? "" : step + ": ")
@@ -241,7 +246,7 @@ public final class RequestSequence {
     }
   }
 
-  /** One run of an HTTP step. */
+  /** One execution of an HTTP step, whose outcome becomes part of the call's outcome. */
   final class Request {
 
     private final Exchange exchange;
@@ -258,20 +263,20 @@ public final class RequestSequence {
       this.options = options;
       Message message = exchange.getMessage();
       if (message.getHeader(Exchange.HTTP_RESPONSE_CODE) != null) {
-        // An earlier response has set its own.
+        // Restore UTF-8, because the previous response has set its own charset.
         exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
       }
       removed = WithheldValues.of(exchange).remove(message);
-      // The route may have removed all headers. A request without a key could charge twice.
+      // Restore the idempotency key if the route removed it, or a repeat could charge twice.
       message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
       body = message.getBody();
       String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
       encoded = Credential.notReadBy(() -> BodyEncoder.encode(body, type));
       message.setBody(encoded);
-      // With a query in the URI, Camel would send a GET without the body, and nobody would be
-      // charged. That is right only if the route has set the query, to look something up.
+      // Default to POST. If the URI has a query, Camel would send a GET and silently drop the body.
+      // A GET is intended only if the route has set the query in a header.
       if (message.getHeader(Exchange.HTTP_QUERY) == null && !isEmpty(body)) {
-        // For a string, Camel would search all its converters each time.
+        // Use the enum, because Camel would search all its type converters for a string.
         message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
       }
       headers = new CaseInsensitiveMap(message.getHeaders());
@@ -300,15 +305,15 @@ public final class RequestSequence {
       }
       IdempotencyKeys.encode(request, key);
       if (atMostOnce) {
-        // If the service closes a pooled connection, the next request's outcome is unknown.
+        // Reuse no connection: if the service closed it, the next outcome would be unknown.
         request.setHeader(HttpHeaders.CONNECTION, "close");
       }
-      // Does nothing unless traces are on.
+      // Add the trace headers, if tracing is on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
     }
 
-    /** A call that is made at most once cannot begin again after one of its requests. */
+    /** Asks the throttle, which must not postpone an at-most-once call that is partly made. */
     private void admit(ClassicHttpRequest request) {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
@@ -339,7 +344,7 @@ public final class RequestSequence {
       }
     }
 
-    /** Notes what became of the request, and prepares the message for the next steps. */
+    /** Records the request's outcome, and prepares the message for the route's next steps. */
     void end() {
       ObservedRequest.CURRENT.remove();
       recordOutcome();
@@ -357,7 +362,7 @@ public final class RequestSequence {
         finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
-      // Null also for an error response that the route takes as a result.
+      // There is no exception if the route accepts an error response as its result.
       Exception rejected = exchange.getException();
       if (mayHaveTakenEffect(rejected)) {
         effective = true;
@@ -365,7 +370,7 @@ public final class RequestSequence {
         lookups.confirm();
         identities.add(identity);
         if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {
-          // For example, a route must not catch a redirect, and try a second service.
+          // End the call, so that the route cannot catch a redirect and try a second service.
           fatal = rejected;
         }
       }
@@ -377,12 +382,12 @@ public final class RequestSequence {
           && (rejected == null || !HttpFailure.isWithoutEffect(rejected));
     }
 
-    /** The next steps can read the response, but the next request does not send it. */
+    /** Lets the route's next steps read the response, but keeps it out of the next request. */
     private void prepareNextSteps() {
       Message message = exchange.getMessage();
       Withheld response = null;
       if (message.getBody() == encoded) {
-        // The request has failed, or its response is in a variable.
+        // Restore the unencoded body, because no response has replaced it.
         message.setBody(body);
       } else {
         response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
@@ -391,7 +396,7 @@ public final class RequestSequence {
       WithheldValues.afterRequest(exchange, sent, nextKey(), response);
     }
 
-    /** The route derives each key from the event's, so that suffixes do not pile up. */
+    /** Resets the idempotency key after a write request, so that suffixes do not accumulate. */
     private Object nextKey() {
       return observed.isLookup()
           ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
