@@ -2,8 +2,8 @@ package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.RestoreCheck;
-import io.twinbox.handler.call.Event;
 import io.twinbox.handler.call.IdempotentCaller;
+import io.twinbox.handler.call.MessageInfo;
 import io.twinbox.pubsub.Messages;
 import java.util.concurrent.Semaphore;
 import org.apache.camel.Exchange;
@@ -72,7 +72,7 @@ class CallBeforeTransaction implements Predicate, Processor {
       calls.republished(delivery.key, createdAt);
     }
     calls.call(
-        new Event(
+        new MessageInfo(
             delivery.key,
             delivery.waitsFor(),
             delivery.isStored(),

@@ -6,7 +6,7 @@ import io.opentelemetry.context.Scope;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.call.CallOutcome;
-import io.twinbox.handler.call.Pace.Permit;
+import io.twinbox.handler.call.CallThrottle.Permit;
 import io.twinbox.pubsub.Messages;
 import java.time.Instant;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class Delivery implements SafeCopyProperty {
   private boolean keepsOrder = true;
   private boolean mayShare;
   private volatile boolean committed;
-  private volatile boolean hasToWait;
+  private volatile boolean postponed;
   private boolean heldBack;
   private Scope trace;
 
@@ -110,6 +110,7 @@ final class Delivery implements SafeCopyProperty {
     return isStored() || !keepsOrder ? null : Messages.orderingKey(message);
   }
 
+  /** Returns the error with which this message is held back behind an earlier stored message. */
   RetryException notInTurn() {
     return new RetryException(
         Retry.IN_TURN,
@@ -155,16 +156,16 @@ final class Delivery implements SafeCopyProperty {
   }
 
   boolean mayBeAcknowledged() {
-    return committed || hasToWait;
+    return committed || postponed;
   }
 
   /** Marks the message as stored for a later attempt. */
   void postpone() {
-    hasToWait = true;
+    postponed = true;
   }
 
-  boolean holdsBackItsLane() {
-    return hasToWait && waitsFor() != null;
+  boolean holdsBackLaterMessages() {
+    return postponed && waitsFor() != null;
   }
 
   /** Marks the message to be stored unattempted, behind an earlier one with its ordering key. */

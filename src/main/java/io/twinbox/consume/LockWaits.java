@@ -38,7 +38,7 @@ class LockWaits {
   /** Shared transactions give up sooner, because they often deadlock with each other. */
   private static final Duration MAX_BATCH_WAIT = Duration.ofMillis(100);
 
-  private record Transaction(int pid, long began, Duration patience, boolean mayStay) {}
+  private record Transaction(int pid, long began, Duration maxWait, boolean mayWaitLonger) {}
 
   private final String cancel = SqlResources.read("sql/consume/cancel-lock-waits.sql");
   private final Map<PGConnection, Integer> pids = new MapMaker().weakKeys().makeMap();
@@ -86,9 +86,9 @@ class LockWaits {
         pids.computeIfAbsent(
             session(connection),
             session -> jdbc.sql("SELECT pg_backend_pid()").query(Integer.class).single());
-    Duration patience = delivery == null ? MAX_BATCH_WAIT : MAX_WAIT;
-    boolean mayStay = delivery != null && delivery.isStored() && maxTransactions > 1;
-    running.put(pid, new Transaction(pid, System.nanoTime(), patience, mayStay));
+    Duration maxWait = delivery == null ? MAX_BATCH_WAIT : MAX_WAIT;
+    boolean mayWaitLonger = delivery != null && delivery.isStored() && maxTransactions > 1;
+    running.put(pid, new Transaction(pid, System.nanoTime(), maxWait, mayWaitLonger));
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {
           @Override
@@ -121,7 +121,7 @@ class LockWaits {
   synchronized void cancelWaits() {
     long now = System.nanoTime();
     List<Transaction> all = List.copyOf(running.values());
-    if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.patience.toNanos())) {
+    if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.maxWait.toNanos())) {
       return;
     }
     // Delay the next check, unless this check finds a statement that is waiting for a lock.
@@ -130,8 +130,9 @@ class LockWaits {
       List<Boolean> waiting =
           jdbc.sql(cancel)
               .param("pids", all.stream().mapToInt(Transaction::pid).toArray())
-              .param("patience", all.stream().mapToLong(t -> t.patience.toMillis()).toArray())
-              .param("mayStay", all.stream().map(Transaction::mayStay).toArray(Boolean[]::new))
+              .param("patience", all.stream().mapToLong(t -> t.maxWait.toMillis()).toArray())
+              .param(
+                  "mayStay", all.stream().map(Transaction::mayWaitLonger).toArray(Boolean[]::new))
               .param("lockTimeout", lockTimeout.toMillis())
               .query(Boolean.class)
               .list();

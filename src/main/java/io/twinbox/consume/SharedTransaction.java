@@ -53,9 +53,9 @@ class SharedTransaction {
       Set<Delivery> applied =
           transaction.execute(
               status -> {
-                List<Delivery> inTurn = inbox.takeKeys(messages);
-                inTurn.forEach(delivery -> delivery.source.attempt(delivery));
-                return Set.copyOf(inTurn);
+                List<Delivery> notHeldBack = inbox.takeKeys(messages);
+                notHeldBack.forEach(delivery -> delivery.source.attempt(delivery));
+                return Set.copyOf(notHeldBack);
               });
       resize(System.nanoTime() - start < MAX_DURATION.toNanos());
       return applied;

@@ -32,7 +32,7 @@ class StatementCheck implements HealthIndicator {
   private final boolean isOn;
   private volatile List<Statement> statements = List.of();
   private volatile String problem = "";
-  private boolean hasFitted;
+  private boolean hasPassed;
 
   StatementCheck(JdbcTemplate jdbc, Environment settings) {
     this.jdbc = jdbc;
@@ -46,18 +46,18 @@ class StatementCheck implements HealthIndicator {
 
   /** Returns whether the process may start consuming messages. */
   synchronized boolean passes() {
-    if (!isOn || hasFitted) {
+    if (!isOn || hasPassed) {
       return true;
     }
     boolean hasWaited = !problem.isEmpty();
     problem = findProblem();
-    hasFitted = problem.isEmpty();
-    if (!hasFitted) {
+    hasPassed = problem.isEmpty();
+    if (!hasPassed) {
       log.warn("{}", problem);
     } else if (hasWaited) {
       log.info("The statements now fit the database.");
     }
-    return hasFitted;
+    return hasPassed;
   }
 
   private String findProblem() {

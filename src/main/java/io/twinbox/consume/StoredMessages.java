@@ -8,7 +8,7 @@ import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.Pause;
-import io.twinbox.handler.call.Pace.Permit;
+import io.twinbox.handler.call.CallThrottle.Permit;
 import java.io.UncheckedIOException;
 import java.sql.Timestamp;
 import java.time.Duration;
@@ -37,13 +37,13 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   /** The attribute in which 0.3.0 stores the response of a call. */
   static final String RESPONSE = "CamelTwinboxAnswer";
 
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration MAX_PERMIT_WAIT = Duration.ofMillis(250);
 
   /**
    * The time for which stored messages with one ordering key are applied back to back. After it,
    * the poller chooses again, so that other ordering keys do not starve.
    */
-  private static final Duration RUN = Duration.ofMillis(250);
+  private static final Duration TIME_SLICE = Duration.ofMillis(250);
 
   private static final TypeReference<Map<String, String>> STRING_MAP = new TypeReference<>() {};
 
@@ -81,7 +81,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     try {
       int free = awaitNextPoll();
       if (free > 0) {
-        permits.addAll(workers.lanes().awaitPermitsForStored(free, PAUSE));
+        permits.addAll(workers.scheduler.awaitPermitsForStored(free, MAX_PERMIT_WAIT));
         if (permits.isEmpty()) {
           wakePoller();
         }
@@ -122,7 +122,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   /** Hands the stored messages that {@code take.sql} has claimed to the workers. */
   public void start(@Body List<Map<String, Object>> rows) {
-    rows.forEach(row -> start(row, permits, System.nanoTime() + RUN.toNanos()));
+    rows.forEach(row -> start(row, permits, System.nanoTime() + TIME_SLICE.toNanos()));
     if (!rows.isEmpty()) {
       wakePoller();
     }
@@ -133,8 +133,8 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     unused.clear();
   }
 
-  private void start(Map<String, Object> row, Queue<Permit> available, long endOfRun) {
-    Delivery delivery = restore(row, new Table(row, endOfRun));
+  private void start(Map<String, Object> row, Queue<Permit> available, long endOfTimeSlice) {
+    Delivery delivery = toDelivery(row, new StoredSource(row, endOfTimeSlice));
     delivery.permit = available.poll();
     count(row, 1);
     pause.handOver();
@@ -147,7 +147,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   }
 
   /** Turns a row back into the message that the subscription delivered. */
-  private Delivery restore(Map<String, Object> row, Table source) {
+  private Delivery toDelivery(Map<String, Object> row, StoredSource source) {
     Map<String, String> attributes;
     try {
       attributes = json.readValue((String) row.get("attributes"), STRING_MAP);
@@ -180,17 +180,17 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   }
 
   /** The source of a stored message. If its attempt records no result, it is due in a minute. */
-  private final class Table implements Delivery.Source {
+  private final class StoredSource implements Delivery.Source {
 
     private final Map<String, Object> row;
-    private final long endOfRun;
-    private final int holds = pause.hold().count();
+    private final long endOfTimeSlice;
+    private final int holdCountAtClaim = pause.hold().count();
     private final Queue<Permit> permitForNext = new ArrayDeque<>();
     private boolean hasNext;
 
-    Table(Map<String, Object> row, long endOfRun) {
+    StoredSource(Map<String, Object> row, long endOfTimeSlice) {
       this.row = row;
-      this.endOfRun = endOfRun;
+      this.endOfTimeSlice = endOfTimeSlice;
     }
 
     @Override
@@ -208,20 +208,20 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
     @Override
     public boolean isOutdated() {
-      return holds != pause.hold().count();
+      return holdCountAtClaim != pause.hold().count();
     }
 
     @Override
     public boolean mayTakeNext() {
       return row.get("ordering_key") != null
-          && System.nanoTime() - endOfRun < 0
+          && System.nanoTime() - endOfTimeSlice < 0
           && ServiceHelper.isStarted(replay)
-          && permitForNext.addAll(workers.lanes().permitsForStored(1));
+          && permitForNext.addAll(workers.scheduler.permitsForStored(1));
     }
 
     @Override
     public void tookNext(Map<String, Object> next) {
-      start(next, permitForNext, endOfRun);
+      start(next, permitForNext, endOfTimeSlice);
       hasNext = true;
     }
 

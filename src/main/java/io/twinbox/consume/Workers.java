@@ -1,7 +1,7 @@
 package io.twinbox.consume;
 
 import io.twinbox.config.ConditionalOnRouteSet;
-import io.twinbox.consume.Lanes.Run;
+import io.twinbox.consume.MessageScheduler.Assignment;
 import io.twinbox.database.Pause;
 import io.twinbox.errors.LogAndRetry;
 import io.twinbox.handler.call.IdempotentCaller;
@@ -13,16 +13,16 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
-/** The threads that take fresh and stored messages through the route attempt. */
+/** The threads that apply or store each message, and acknowledge it only after that commit. */
 @Component
 @ConditionalOnRouteSet("consume")
 class Workers implements DisposableBean {
 
-  private static final int CALLS_AT_ONCE = 64;
+  private static final int MAX_CONCURRENT_CALLS = 64;
 
   private final ExecutorService threads;
   private final int count;
-  private final Lanes lanes;
+  final MessageScheduler scheduler;
   private final MessageMemory memory;
   private final IdempotentCaller calls;
   private final SharedTransaction shared;
@@ -44,11 +44,11 @@ class Workers implements DisposableBean {
     this.shared = shared;
     this.deadLetters = deadLetters;
     this.log = log;
-    count = calls.hasRoute() ? CALLS_AT_ONCE : lockWaits.maxTransactions();
-    // A service's pace may allow so few calls at once that draining lanes would get them all.
-    lanes =
-        new Lanes(
-            calls.pace(),
+    count = calls.hasRoute() ? MAX_CONCURRENT_CALLS : lockWaits.maxTransactions();
+    // With calls, no queue gets priority, because it could take all permits of a slow service.
+    scheduler =
+        new MessageScheduler(
+            calls.throttle(),
             pause,
             memory.share.forHandlers(),
             memory.share.oversized(),
@@ -65,33 +65,34 @@ class Workers implements DisposableBean {
 
   void add(Delivery delivery) {
     delivery.needsMemory(memory.neededFor(delivery.message.getData(), count));
-    lanes.add(delivery);
+    scheduler.add(delivery);
   }
 
-  Lanes lanes() {
-    return lanes;
+  /** Returns the scheduler, under the name that {@link SubscriptionConsumer} uses for it. */
+  MessageScheduler lanes() {
+    return scheduler;
   }
 
   private void work() {
     try {
       while (!threads.isShutdown()) {
-        // A call is made before the transaction, which its message therefore cannot share.
-        List<Run> runs = lanes.take(calls.hasRoute() ? 1 : shared.size());
-        List<Delivery> messages = runs.get(0).messages();
-        if (runs.size() == 1 && (messages.size() == 1 || messages.get(0).isHeldBack())) {
+        // Messages with calls share no transaction, because a call must precede its transaction.
+        List<Assignment> assignments = scheduler.take(calls.hasRoute() ? 1 : shared.size());
+        List<Delivery> messages = assignments.get(0).messages();
+        if (assignments.size() == 1 && (messages.size() == 1 || messages.get(0).isHeldBack())) {
           applyOrStore(messages);
-          lanes.release(runs.get(0), true);
+          scheduler.release(assignments.get(0), true);
         } else {
-          attemptTogether(runs);
+          attemptTogether(assignments);
         }
         pause.end();
       }
     } catch (InterruptedException e) {
-      // The process stops.
+      // An interrupt means that the process is stopping, so let the thread end.
     }
   }
 
-  private void applyOrStore(List<Delivery> messages) {
+  void applyOrStore(List<Delivery> messages) {
     try {
       if (messages.get(0).isHeldBack()) {
         deadLetters.storeHeldBack(messages);
@@ -103,7 +104,7 @@ class Workers implements DisposableBean {
       log.handleException(e);
       messages.forEach(delivery -> delivery.source.nack());
     }
-    // A handler's bean may have interrupted the thread.
+    // Clear the interrupt flag, which a handler's bean may have set, so that the worker goes on.
     Thread.interrupted();
   }
 
@@ -114,29 +115,31 @@ class Workers implements DisposableBean {
         throw Delivery.mishandled();
       }
     } catch (RuntimeException | Error e) {
-      // An edit, or what the handler has left in its exchange, has kept the route from storing it.
+      // Store the message here if the route has failed to, for example because a user edited it.
       deadLetters.store(delivery, null, e);
     } finally {
-      // Without calls, permits only make fresh and stored messages alternate, so each one counts.
+      // Without calls, permits only make messages from Pub/Sub alternate with stored messages.
+      // Releasing the permit would undo that alternation.
       if (calls.hasRoute()) {
         delivery.permit.release();
       }
     }
   }
 
-  private void attemptTogether(List<Run> runs) {
+  private void attemptTogether(List<Assignment> assignments) {
     Set<Delivery> applied =
-        shared.apply(runs.stream().flatMap(run -> run.messages().stream()).toList());
+        shared.apply(
+            assignments.stream().flatMap(assignment -> assignment.messages().stream()).toList());
     Thread.interrupted();
-    for (Run run : runs) {
-      boolean finished = applied.containsAll(run.messages());
-      for (Delivery delivery : run.messages()) {
+    for (Assignment assignment : assignments) {
+      boolean finished = applied.containsAll(assignment.messages());
+      for (Delivery delivery : assignment.messages()) {
         delivery.stopSharing();
         if (finished) {
           delivery.source.ack();
         }
       }
-      lanes.release(run, finished);
+      scheduler.release(assignment, finished);
     }
   }
 

@@ -239,7 +239,9 @@ class RealServicesTest extends CommandTestBase {
     assertThat(service.requests()).hasSize(2);
   }
 
-  /** Tolerates the few 429s that a stalled machine causes. PaceTest checks the exact rate. */
+  /**
+   * Tolerates the few 429s that a stalled machine causes. CallThrottleTest checks the exact rate.
+   */
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "1, 10"})
   void threePodsShareARateLimit(int requestsPerCall, int messagesPerCall) throws IOException {

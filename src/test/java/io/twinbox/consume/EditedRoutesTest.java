@@ -394,7 +394,7 @@ class EditedRoutesTest extends TwinboxTest {
           List.of(
               message(payload, Map.of("outbox_id", "odd"), ""),
               message("other", Map.of("outbox_id", "other"), "")));
-      Lanes lanes = camel.getRegistry().findSingleByType(Workers.class).lanes();
+      MessageScheduler lanes = camel.getRegistry().findSingleByType(Workers.class).lanes();
       eventually().untilAsserted(() -> assertThat(lanes).extracting("open", COLLECTION).hasSize(2));
     }
     awaitAcknowledgements();

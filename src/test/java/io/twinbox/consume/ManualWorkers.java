@@ -2,12 +2,11 @@ package io.twinbox.consume;
 
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
-import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 import static org.springframework.test.util.ReflectionTestUtils.setField;
 
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.handler.call.Pace;
-import io.twinbox.handler.call.Pace.Permit;
+import io.twinbox.handler.call.CallThrottle;
+import io.twinbox.handler.call.CallThrottle.Permit;
 import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -77,12 +76,12 @@ public final class ManualWorkers {
 
   /** Returns a permit from a new rate limiter, because the pod's limiter depends on real time. */
   private static Permit permit() {
-    return new Pace(Clock.systemUTC()).tryAcquire(true);
+    return new CallThrottle(Clock.systemUTC()).tryAcquire(true);
   }
 
   private void run(Delivery delivery) {
     delivery.permit = permit();
-    invokeMethod(beans.getBean(Workers.class), "applyOrStore", List.of(delivery));
+    beans.getBean(Workers.class).applyOrStore(List.of(delivery));
   }
 
   private final class Source implements Delivery.Source {

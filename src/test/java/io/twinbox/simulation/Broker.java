@@ -102,11 +102,6 @@ final class Broker {
     }
   }
 
-  void seek(Pod consumer) {
-    backlog(consumer).clear();
-    lastAcknowledged.remove(consumer);
-  }
-
   void timeHasPassed() {
     long oldest = world.now().minus(RETENTION).getEpochSecond();
     backlogs.values().forEach(all -> all.removeIf(m -> m.getPublishTime().getSeconds() < oldest));

@@ -31,11 +31,11 @@ public final class CallOutcome {
   /**
    * Uses the record of a call that was begun before {@code call.camel.yaml} was removed.
    *
-   * @param response the stored response, or null
+   * @param storedResponse the stored response, or null
    * @param isOpen whether the external service may have acted on a request
    */
-  public void ofRemovedRoute(String answer, boolean isOpen) {
-    response = answer == null ? response : answer;
+  public void ofRemovedRoute(String storedResponse, boolean isOpen) {
+    response = storedResponse == null ? response : storedResponse;
     if (response == null && isOpen) {
       throw new RetryException(
           Retry.NEVER,

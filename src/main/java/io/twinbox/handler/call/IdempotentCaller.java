@@ -9,8 +9,8 @@ import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.errors.SqlState;
 import io.twinbox.files.Folders;
 import io.twinbox.handler.ConsumerFolder;
-import io.twinbox.handler.call.OpenCalls.Known;
-import io.twinbox.handler.call.Pace.Permit;
+import io.twinbox.handler.call.CallThrottle.Permit;
+import io.twinbox.handler.call.OpenCalls.CallRecord;
 import io.twinbox.handler.request.CallException;
 import io.twinbox.handler.request.Lookups;
 import io.twinbox.handler.request.RequestRunner;
@@ -54,8 +54,8 @@ public class IdempotentCaller {
   private final SettingsVersion settings;
   private final boolean atMostOnce;
   private final long repeatSeconds;
-  private final Pace pace;
-  private final Timer answered;
+  private final CallThrottle throttle;
+  private final Timer succeeded;
   private final Timer refused;
   private final Timer outage;
 
@@ -73,12 +73,12 @@ public class IdempotentCaller {
       TwinboxProperties properties,
       CallProperties calls,
       MeterRegistry meters) {
-    this.answered = meters.timer("twinbox.call", "outcome", "answered");
+    this.succeeded = meters.timer("twinbox.call", "outcome", "answered");
     this.refused = meters.timer("twinbox.call", "outcome", "refused");
     this.outage = meters.timer("twinbox.call", "outcome", "outage");
     this.atMostOnce = calls.atMostOnce();
     this.repeatSeconds = calls.repeatCall().toSeconds();
-    this.pace = new Pace(Clock.systemUTC(), atMostOnce);
+    this.throttle = new CallThrottle(Clock.systemUTC(), atMostOnce);
     this.route = route;
     this.settings = settings;
     this.openCalls = openCalls;
@@ -87,7 +87,7 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
-    pace.expectSeveralHosts(Hosts.areSeveral(folder.camel(), folder.callDefinitions()));
+    throttle.expectSeveralHosts(Hosts.areSeveral(folder.camel(), folder.callDefinitions()));
     keySuffix = KeySuffix.of(folder.camel(), folder.callDefinitions());
     routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
@@ -108,8 +108,8 @@ public class IdempotentCaller {
         : new Description(repeatSeconds, version.hash(), version.files(), keySuffix);
   }
 
-  public Pace pace() {
-    return pace;
+  public CallThrottle throttle() {
+    return throttle;
   }
 
   /** Records that an event was republished, so its call may have been made since the given time. */
@@ -124,71 +124,71 @@ public class IdempotentCaller {
    * @param tables runs the call's SQL lookups against the consumer's tables
    */
   public void call(
-      Event event,
+      MessageInfo message,
       Permit permit,
       CallOutcome outcome,
       Consumer<Message> request,
       Lookups.Database tables) {
     RouteVersion version = routeVersion;
-    Known known =
-        event.key() == null || version == null
+    CallRecord recorded =
+        message.key() == null || version == null
             ? null
-            : openCalls.begin(event, version, settings.hash());
-    if (known != null) {
-      outcome.began = known.began();
+            : openCalls.begin(message, version, settings.hash());
+    if (recorded != null) {
+      outcome.began = recorded.began();
       // Prefer the response in the table of calls, because an operator may have corrected it.
-      outcome.response = known.answer() == null ? outcome.response : known.answer();
+      outcome.response = recorded.response() == null ? outcome.response : recorded.response();
     }
-    if (known == null || outcome.response != null) {
+    if (recorded == null || outcome.response != null) {
       return;
     }
-    if (known.doubt() != null) {
-      throw new RetryException(Retry.NEVER, known.doubt());
-    } else if (known.waived()) {
+    if (recorded.doubt() != null) {
+      throw new RetryException(Retry.NEVER, recorded.doubt());
+    } else if (recorded.waived()) {
       outcome.notCarriedOut = true;
-    } else if (known.forgotten() && known.atMostOnce()) {
-      throw notRepeated(known);
-    } else if (known.forgotten() || known.routeChanged()) {
-      throw unsafeToRepeat(known);
-    } else if (known.settingsChanged()) {
+    } else if (recorded.forgotten() && recorded.atMostOnce()) {
+      throw notRepeated(recorded);
+    } else if (recorded.forgotten() || recorded.routeChanged()) {
+      throw unsafeToRepeat(recorded);
+    } else if (recorded.settingsChanged()) {
       outcome.notCarriedOut = true;
       throw new RetryException(Retry.NEVER, SETTINGS_CHANGED.formatted(settings.names()));
     } else {
-      Lookups.Database sameRows = openCalls.database(event.key(), known, tables);
+      Lookups.Database sameRows = openCalls.database(message.key(), recorded, tables);
       RequestSequence call =
-          new RequestSequence(known.key(), known.maybeBusy(), atMostOnce, sameRows);
-      request(event, permit, call, known.partlyDone(), outcome, request);
+          new RequestSequence(recorded.key(), recorded.maybeBusy(), atMostOnce, sameRows);
+      request(message, permit, call, recorded.partlyDone(), outcome, request);
     }
   }
 
-  private static RetryException unsafeToRepeat(Known known) {
+  private static RetryException unsafeToRepeat(CallRecord recorded) {
     return new RetryException(
         Retry.NEVER,
         "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s%s"
             .formatted(
-                known.key(),
-                known.firstMade(),
-                known.forgotten()
+                recorded.key(),
+                recorded.firstMade(),
+                recorded.forgotten()
                     ? "the service may have forgotten the key"
                     : "call.camel.yaml or Twinbox has changed since, or a file or jar that the call uses, so a repeat may have another key",
-                known.settingsChanged()
+                recorded.settingsChanged()
                     ? "Its settings have changed too, so it may be in an account that you used before. "
                     : "",
-                known.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
+                recorded.partlyDone() ? FINISH_BY_HAND : CallOutcome.SETTLE));
   }
 
-  private static RetryException notRepeated(Known known) {
-    if (known.maybeBusy()) {
+  private static RetryException notRepeated(CallRecord recorded) {
+    if (recorded.maybeBusy()) {
       return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
     }
     // Keep the original error after a replay, so that the message stays in its group of failures.
     return new RetryException(
         Retry.NEVER,
-        known.finalError() != null
-            ? known.finalError()
+        recorded.finalError() != null
+            ? recorded.finalError()
             : leftToOperator(
                 "No result is recorded, as after a crash, a restore or outbox-republish",
-                known.partlyDone()));
+                recorded.partlyDone()));
   }
 
   /** Gives partly made calls a different prefix, because errors are grouped by their beginning. */
@@ -200,7 +200,7 @@ public class IdempotentCaller {
   }
 
   private void request(
-      Event event,
+      MessageInfo message,
       Permit permit,
       RequestSequence call,
       boolean wasPartlyDone,
@@ -217,22 +217,22 @@ public class IdempotentCaller {
       }
       if (call.hasRequested()) {
         permit.succeeded();
-        start.stop(answered);
+        start.stop(succeeded);
       }
     } catch (CallException e) {
-      outcome.notCarriedOut = !e.isEffective();
+      outcome.notCarriedOut = !e.mayHaveBeenMade();
       outcome.partlyDone = wasPartlyDone || call.hasSucceeded();
-      if (atMostOnce && e.isEffective()) {
+      if (atMostOnce && e.mayHaveBeenMade()) {
         start.stop(e.isOutage() ? outage : refused);
         throw new RetryException(
-            permit.failed(event, e), leftToOperator(e.getMessage(), outcome.partlyDone));
+            permit.failed(message, e), leftToOperator(e.getMessage(), outcome.partlyDone));
       }
-      RuntimeException lookup = call.failedLookup();
-      if (lookup instanceof RetryException || lookup != null && SqlState.isTransient(lookup)) {
+      RuntimeException local = call.localFailure();
+      if (local instanceof RetryException || local != null && SqlState.isTransient(local)) {
         // Rethrow a temporary local failure, so it counts against neither service nor message.
-        throw lookup;
+        throw local;
       }
-      Retry retry = permit.failed(event, e);
+      Retry retry = permit.failed(message, e);
       start.stop(retry == Retry.COUNTED ? refused : outage);
       if (e.isFinal() && e.isOutage()) {
         throw new RetryException(

@@ -13,26 +13,26 @@ import java.time.Instant;
 final class LossLimit {
 
   private static final int MAX_CREDIT = 5;
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
 
   /** Probes stay under five minutes apart, so that the alert TwinboxCallsFailing keeps firing. */
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(4);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(4);
 
   private int credit = MAX_CREDIT;
-  private Duration pause = FIRST_PAUSE;
-  private Instant lastTurn = Instant.MIN;
+  private Duration backoff = FIRST_BACKOFF;
+  private Instant lastCall = Instant.MIN;
 
-  Instant nextTurn() {
-    return credit > 0 ? Instant.MIN : lastTurn.plus(pause);
+  Instant nextCall() {
+    return credit > 0 ? Instant.MIN : lastCall.plus(backoff);
   }
 
-  void takeTurn(Instant now) {
-    lastTurn = now;
+  void reserve(Instant now) {
+    lastCall = now;
     if (credit > 0) {
       credit--;
     } else {
-      Duration doubled = pause.multipliedBy(2);
-      pause = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+      Duration doubled = backoff.multipliedBy(2);
+      backoff = doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
     }
   }
 
@@ -43,6 +43,6 @@ final class LossLimit {
 
   void succeeded() {
     credit = Math.min(credit + 2, MAX_CREDIT);
-    pause = FIRST_PAUSE;
+    backoff = FIRST_BACKOFF;
   }
 }

@@ -61,9 +61,9 @@ class OpenCalls {
    * @param keptRows the saved lookup results of earlier attempts as JSON, or null
    * @param doubt why the call is in doubt after a restore, or null
    */
-  record Known(
+  record CallRecord(
       String key,
-      String answer,
+      String response,
       String firstMade,
       boolean forgotten,
       boolean routeChanged,
@@ -78,12 +78,12 @@ class OpenCalls {
       String doubt) {}
 
   /** Records a new attempt. Returns null if no call may be made, as for a duplicate message. */
-  Known begin(Event event, RouteVersion routeVersion, String settingsVersion) {
+  CallRecord begin(MessageInfo message, RouteVersion routeVersion, String settingsVersion) {
     return jdbc.sql(begin)
         .param("consumer", consumer)
-        .param("key", event.key())
-        .param("waitsFor", event.waitsFor(), Types.VARCHAR)
-        .param("stored", event.stored())
+        .param("key", message.key())
+        .param("waitsFor", message.waitsFor(), Types.VARCHAR)
+        .param("stored", message.stored())
         .param("routeVersion", routeVersion.hash())
         .param("filesVersion", routeVersion.files(), Types.VARCHAR)
         .param("settingsVersion", settingsVersion)
@@ -92,7 +92,7 @@ class OpenCalls {
         .param("repeatSeconds", repeatSeconds)
         .query(
             (row, number) ->
-                new Known(
+                new CallRecord(
                     row.getString("call_key"),
                     row.getString("response"),
                     row.getString("first_made"),
@@ -112,7 +112,7 @@ class OpenCalls {
   }
 
   /** Gives an attempt access to the consumer's tables and to the call's saved lookup results. */
-  Lookups.Database database(String key, Known attempt, Lookups.Database tables) {
+  Lookups.Database database(String key, CallRecord attempt, Lookups.Database tables) {
     Map<String, Object> call = Map.of("consumer", consumer, "key", key, "began", attempt.began());
     return new Lookups.Database() {
       @Override

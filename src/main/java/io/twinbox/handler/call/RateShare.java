@@ -48,7 +48,8 @@ class RateShare {
   private void divide() {
     if (perSecond != null && calls.hasRoute()) {
       RowCallbackHandler share =
-          pods -> calls.pace().share(perSecond, pods.getInt("others") + 1, pods.getInt("before"));
+          pods ->
+              calls.throttle().share(perSecond, pods.getInt("others") + 1, pods.getInt("before"));
       jdbc.sql(LIVE_PODS).params(names).query(share);
     }
   }

@@ -40,8 +40,8 @@ final class RequestSlots {
             offsetNanos - ChronoUnit.NANOS.between(Instant.EPOCH, earliest), periodNanos));
   }
 
-  /** Takes the next slot, and returns its time. */
-  Instant take(Instant now) {
+  /** Reserves the next slot, and returns its time. */
+  Instant reserve(Instant now) {
     Instant slot = next(now);
     notBefore = Collections.max(List.of(notBefore, slot.plusNanos(periodNanos / 2)));
     spareUntil = Instant.EPOCH;
@@ -49,7 +49,7 @@ final class RequestSlots {
   }
 
   /** Releases an unused slot, so that messages which send no request are not rate-limited. */
-  void giveBack(Instant now) {
+  void cancelReservation(Instant now) {
     spareUntil = now.plus(SLACK);
   }
 }

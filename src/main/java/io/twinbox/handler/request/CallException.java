@@ -9,14 +9,14 @@ public final class CallException extends RuntimeException {
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
 
   private final boolean outage;
-  private final boolean effective;
+  private final boolean mayHaveBeenMade;
   private final int status;
   private final Duration retryAfter;
   private final boolean isFinal;
 
   public CallException(
       boolean outage,
-      boolean effective,
+      boolean mayHaveBeenMade,
       String message,
       int status,
       Duration retryAfter,
@@ -26,7 +26,7 @@ public final class CallException extends RuntimeException {
     this.retryAfter = retryAfter.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : retryAfter;
     this.isFinal = isFinal;
     this.outage = outage;
-    this.effective = effective;
+    this.mayHaveBeenMade = mayHaveBeenMade;
   }
 
   /** Returns whether the service is unavailable or busy, so that the message is not at fault. */
@@ -41,8 +41,8 @@ public final class CallException extends RuntimeException {
   }
 
   /** Returns whether the external service may have acted on the request despite the failure. */
-  public boolean isEffective() {
-    return effective;
+  public boolean mayHaveBeenMade() {
+    return mayHaveBeenMade;
   }
 
   /** Returns the HTTP status that failed the call, or 0 if there was no response. */

@@ -4,23 +4,16 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
-import io.twinbox.handler.request.WithheldValues.Sent;
-import io.twinbox.handler.request.WithheldValues.Withheld;
 import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
-import org.apache.camel.Message;
-import org.apache.camel.StreamCache;
 import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
-import org.apache.camel.component.http.HttpMethods;
-import org.apache.camel.util.CaseInsensitiveMap;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
@@ -59,7 +52,7 @@ public final class RequestSequence {
   private final Lookups.Database database;
   private final Lookups lookups;
   private Object payload;
-  private boolean effective;
+  private boolean mayHaveBeenMade;
   private boolean hasSucceeded;
   private boolean isSuccessRecorded;
   private boolean hasRequested;
@@ -70,7 +63,7 @@ public final class RequestSequence {
   private Exception fatal;
 
   private boolean outage;
-  private RuntimeException failedLookup;
+  private RuntimeException localFailure;
 
   /** The last error response whose status the route has declared as not worth a retry. */
   private Exception finalRefusal;
@@ -118,7 +111,7 @@ public final class RequestSequence {
     try {
       return lookups.read(statement, values, query);
     } catch (RuntimeException e) {
-      throw lookupFailed(e);
+      throw failLocally(e);
     }
   }
 
@@ -131,9 +124,9 @@ public final class RequestSequence {
    * Ends the call after a failure on Twinbox's side, such as a failed lookup. A route that went on
    * without the lookup's rows could send different requests than the next attempt.
    */
-  private RuntimeException lookupFailed(RuntimeException failure) {
+  private RuntimeException failLocally(RuntimeException failure) {
     fatal = failure;
-    failedLookup = failure;
+    localFailure = failure;
     return failure;
   }
 
@@ -146,8 +139,8 @@ public final class RequestSequence {
   }
 
   /** Returns the failure of a lookup or the reason why a request was postponed, or null. */
-  public RuntimeException failedLookup() {
-    return failedLookup;
+  public RuntimeException localFailure() {
+    return localFailure;
   }
 
   /** Prepares the exchange's message as the next HTTP request, which the caller then sends. */
@@ -227,7 +220,7 @@ public final class RequestSequence {
         lookups.release();
       }
     } catch (RuntimeException e) {
-      failure = lookupFailed(e);
+      failure = failLocally(e);
     }
     if (failure != null) {
       String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
@@ -236,7 +229,7 @@ public final class RequestSequence {
           outage
               // A route that is being reloaded also counts as an outage.
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
-          effective,
+          mayHaveBeenMade,
           (step == null ? "" : step + ": ")
               + HttpFailure.describe(failure)
               + (namesHost ? " (host %s)".formatted(chosenHost) : ""),
@@ -251,40 +244,15 @@ public final class RequestSequence {
 
     private final Exchange exchange;
     private final RequestOptions options;
-    private final Map<String, Object> removed;
-    private final Map<String, Object> headers;
-    private final Object body;
-    private final Object encoded;
+    private final RequestMessage message;
     private final ObservedRequest observed = new ObservedRequest(this::beforeSending);
     private List<String> identity;
 
     private Request(Exchange exchange, RequestOptions options) {
       this.exchange = exchange;
       this.options = options;
-      Message message = exchange.getMessage();
-      if (message.getHeader(Exchange.HTTP_RESPONSE_CODE) != null) {
-        // Restore UTF-8, because the previous response has set its own charset.
-        exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
-      }
-      removed = WithheldValues.of(exchange).remove(message);
-      // Restore the idempotency key if the route removed it, or a repeat could charge twice.
-      message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
-      body = message.getBody();
-      String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
-      encoded = Credential.notReadBy(() -> BodyEncoder.encode(body, type));
-      message.setBody(encoded);
-      // Default to POST. If the URI has a query, Camel would send a GET and silently drop the body.
-      // A GET is intended only if the route has set the query in a header.
-      if (message.getHeader(Exchange.HTTP_QUERY) == null && !isEmpty(body)) {
-        // Use the enum, because Camel would search all its type converters for a string.
-        message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
-      }
-      headers = new CaseInsensitiveMap(message.getHeaders());
+      this.message = new RequestMessage(exchange, key);
       ObservedRequest.CURRENT.set(observed);
-    }
-
-    private static boolean isEmpty(Object body) {
-      return body == null || body instanceof StreamCache stream && stream.length() == 0;
     }
 
     private void beforeSending(ClassicHttpRequest request) {
@@ -318,21 +286,21 @@ public final class RequestSequence {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
               .toString();
-      chosenHost = headers.get(Exchange.HTTP_URI) == null ? null : host;
+      chosenHost = message.headers.get(Exchange.HTTP_URI) == null ? null : host;
       try {
-        throttle.admit(host, !(atMostOnce && effective));
+        throttle.admit(host, !(atMostOnce && mayHaveBeenMade));
       } catch (RetryException e) {
-        throw lookupFailed(e);
+        throw failLocally(e);
       }
     }
 
     private void addCredentials(ClassicHttpRequest request) {
       try {
-        Credential.fill(request, headers);
+        Credential.fill(request, message.headers);
       } catch (IOException e) {
-        throw lookupFailed(new UncheckedIOException(e));
+        throw failLocally(new UncheckedIOException(e));
       } catch (RuntimeException e) {
-        throw lookupFailed(e);
+        throw failLocally(e);
       }
     }
 
@@ -340,7 +308,7 @@ public final class RequestSequence {
       try {
         lookups.keep();
       } catch (RuntimeException e) {
-        throw lookupFailed(e);
+        throw failLocally(e);
       }
     }
 
@@ -348,7 +316,7 @@ public final class RequestSequence {
     void end() {
       ObservedRequest.CURRENT.remove();
       recordOutcome();
-      prepareNextSteps();
+      message.prepareNextSteps(observed, payload);
     }
 
     private void recordOutcome() {
@@ -364,8 +332,8 @@ public final class RequestSequence {
       hasSent |= observed.mayChangeSomething();
       // There is no exception if the route accepts an error response as its result.
       Exception rejected = exchange.getException();
-      if (mayHaveTakenEffect(rejected)) {
-        effective = true;
+      if (serviceMayHaveActed(rejected)) {
+        mayHaveBeenMade = true;
         hasSucceeded |= failure == null;
         lookups.confirm();
         identities.add(identity);
@@ -376,31 +344,10 @@ public final class RequestSequence {
       }
     }
 
-    private boolean mayHaveTakenEffect(Exception rejected) {
+    private boolean serviceMayHaveActed(Exception rejected) {
       return observed.mayChangeSomething()
-          && failedLookup == null
+          && localFailure == null
           && (rejected == null || !HttpFailure.isWithoutEffect(rejected));
-    }
-
-    /** Lets the route's next steps read the response, but keeps it out of the next request. */
-    private void prepareNextSteps() {
-      Message message = exchange.getMessage();
-      Withheld response = null;
-      if (message.getBody() == encoded) {
-        // Restore the unencoded body, because no response has replaced it.
-        message.setBody(body);
-      } else {
-        response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
-      }
-      Sent sent = new Sent(headers, removed, observed.hasBody() && response != null);
-      WithheldValues.afterRequest(exchange, sent, nextKey(), response);
-    }
-
-    /** Resets the idempotency key after a write request, so that suffixes do not accumulate. */
-    private Object nextKey() {
-      return observed.isLookup()
-          ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))
-          : key;
     }
   }
 }

@@ -92,7 +92,8 @@ class AtMostOnceTest extends TwinboxTest {
   private void endOutage() {
     for (int i = 0; i < 3; i++) {
       running()
-          .forEach(pod -> pod.getBean(IdempotentCaller.class).pace().new Permit(false).succeeded());
+          .forEach(
+              pod -> pod.getBean(IdempotentCaller.class).throttle().new Permit(false).succeeded());
     }
   }
 

@@ -69,11 +69,11 @@ class CallTest extends TwinboxTest {
         "TRUNCATE charge, transactional_inbox, transactional_inbox_call,"
             + " transactional_inbox_dead_letter");
     provider.reset();
-    running().forEach(pod -> pace(pod).new Permit(false).succeeded());
+    running().forEach(pod -> throttle(pod).new Permit(false).succeeded());
   }
 
-  private static Pace pace(ConfigurableApplicationContext pod) {
-    return pod.getBean(IdempotentCaller.class).pace();
+  private static CallThrottle throttle(ConfigurableApplicationContext pod) {
+    return pod.getBean(IdempotentCaller.class).throttle();
   }
 
   private void invoice(String id) {
@@ -178,7 +178,7 @@ class CallTest extends TwinboxTest {
     provider.close();
     try {
       IntStream.range(0, 400).forEach(i -> invoice("INV-" + i));
-      eventually().until(() -> running().stream().allMatch(pod -> pace(pod).isUnavailable()));
+      eventually().until(() -> running().stream().allMatch(pod -> throttle(pod).isUnavailable()));
       // Simulate a long outage by raising the failure counts.
       jdbc.update("UPDATE transactional_inbox_dead_letter SET failures = 9");
       eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures = 3") > 0);
@@ -200,10 +200,10 @@ class CallTest extends TwinboxTest {
     invoice("INV-1");
     awaitCharges(1);
     for (ConfigurableApplicationContext pod : running()) {
-      for (int i = 0; !pace(pod).isUnavailable(); i++) {
-        pace(pod).new Permit(false)
+      for (int i = 0; !throttle(pod).isUnavailable(); i++) {
+        throttle(pod).new Permit(false)
             .failed(
-                new Event("key " + i, null, false, null, null),
+                new MessageInfo("key " + i, null, false, null, null),
                 new CallException(true, false, "", 0, Duration.ZERO, false));
       }
     }

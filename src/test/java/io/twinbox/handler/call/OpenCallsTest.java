@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.SqlState;
-import io.twinbox.handler.call.OpenCalls.Known;
+import io.twinbox.handler.call.OpenCalls.CallRecord;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.testing.TwinboxTest;
@@ -84,13 +84,15 @@ class OpenCallsTest extends TwinboxTest {
         .containsExactly(Map.of("requested", 1L));
   }
 
-  private Known begin(String key) {
+  private CallRecord begin(String key) {
     return table.begin(
-        new Event(key, null, true, null, null), new RouteVersion("route", true, null), "settings");
+        new MessageInfo(key, null, true, null, null),
+        new RouteVersion("route", true, null),
+        "settings");
   }
 
   /** Records a failed attempt, as dead-letter.camel.yaml does. */
-  private void end(String key, Known attempt, boolean notCarriedOut) {
+  private void end(String key, CallRecord attempt, boolean notCarriedOut) {
     JdbcClient.create(as("consume"))
         .sql(
             SqlResources.read("sql/call/end.sql")
@@ -124,15 +126,15 @@ class OpenCallsTest extends TwinboxTest {
     repeatCall(Duration.ZERO);
     store("mail", 1, 1, "infinity");
     end("mail", begin("mail"), false);
-    assertThat(begin("mail")).returns("It has failed", Known::finalError);
+    assertThat(begin("mail")).returns("It has failed", CallRecord::finalError);
 
     operate("call-never-made", Map.of("ids", "mail", "reason", "INC-1"));
-    assertThat(begin("mail")).returns(null, Known::finalError);
+    assertThat(begin("mail")).returns(null, CallRecord::finalError);
 
     String old =
         "The service answered 502. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made";
     failInOldPod(old);
-    assertThat(begin("mail")).returns(old, Known::finalError);
+    assertThat(begin("mail")).returns(old, CallRecord::finalError);
   }
 
   @ParameterizedTest
@@ -153,7 +155,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(count("inbox_dead WHERE key = 'partly' AND replay")).isZero();
 
     operate("call-start-over", Map.of("ids", "partly", "reason", "It was only a login"));
-    assertThat(begin("partly")).returns("partly/2", Known::key).returns(false, Known::partlyDone);
+    assertThat(begin("partly")).returns("partly/2", CallRecord::key).returns(false, CallRecord::partlyDone);
   }
 
   @ParameterizedTest
@@ -163,8 +165,8 @@ class OpenCallsTest extends TwinboxTest {
     long made = store("made", 10, 10, due);
     long neverMade = store("never-made", 10, 10, due);
     for (String key : new String[] {"refused", "made", "never-made"}) {
-      Known call = begin(key);
-      assertThat(call).returns(key, Known::key).returns(false, Known::maybeBusy);
+      CallRecord call = begin(key);
+      assertThat(call).returns(key, CallRecord::key).returns(false, CallRecord::maybeBusy);
       end(key, call, key.equals("refused"));
     }
 
@@ -172,9 +174,9 @@ class OpenCallsTest extends TwinboxTest {
     operate("call-answer", Map.of("id", "" + made, "answer", "found", "reason", "INC-2"));
     operate("call-never-made", Map.of("ids", "" + neverMade, "reason", "INC-3"));
 
-    assertThat(begin("refused")).returns("refused/2", Known::key);
-    assertThat(begin("made")).returns("found", Known::answer);
-    assertThat(begin("never-made")).returns("never-made/2", Known::key);
+    assertThat(begin("refused")).returns("refused/2", CallRecord::key);
+    assertThat(begin("made")).returns("found", CallRecord::response);
+    assertThat(begin("never-made")).returns("never-made/2", CallRecord::key);
     assertThat(count("transactional_inbox_dead_letter WHERE replay")).isEqualTo(3);
     assertThat(count("twinbox_audit")).isEqualTo(3);
   }
@@ -182,18 +184,18 @@ class OpenCallsTest extends TwinboxTest {
   @Test
   void lookupRowsAreKeptUntilAnOperatorMarksTheCallAsNeverMade() {
     long id = store("E1", 10, 10, "infinity");
-    Known first = begin("E1");
-    Known concurrent = begin("E1");
+    CallRecord first = begin("E1");
+    CallRecord concurrent = begin("E1");
     keep(first, "first");
     assertThatThrownBy(() -> keep(concurrent, "changed")).hasMessageContaining("overtaken");
     end("E1", first, false);
     end("E1", concurrent, true);
-    Known repeat = begin("E1");
+    CallRecord repeat = begin("E1");
     assertThat(repeat.keptRows()).contains("first");
     end("E1", repeat, false);
 
     operate("call-never-made", Map.of("ids", "" + id, "reason", "INC-3"));
-    Known attempt = begin("E1");
+    CallRecord attempt = begin("E1");
     assertThat(attempt.keptRows()).isNull();
     keep(attempt, "changed");
 
@@ -204,12 +206,12 @@ class OpenCallsTest extends TwinboxTest {
 
   @Test
   void ifTwoAttemptsSaveDifferentLookupRowsConcurrentlyOneFails() throws SQLException {
-    List<Known> attempts = List.of(begin("E1"), begin("E1"));
+    List<CallRecord> attempts = List.of(begin("E1"), begin("E1"));
     List<CompletableFuture<Boolean>> kept = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
         Statement statement = gate.createStatement()) {
       statement.execute("BEGIN; SELECT FROM transactional_inbox_call FOR UPDATE");
-      for (Known attempt : attempts) {
+      for (CallRecord attempt : attempts) {
         kept.add(
             CompletableFuture.runAsync(
                     () -> keep(attempt, "read at " + attempt.began()),
@@ -231,7 +233,7 @@ class OpenCallsTest extends TwinboxTest {
     if (wasRefusedBefore) {
       end("E1", begin("E1"), true);
     }
-    List<CompletableFuture<Known>> deliveries = new ArrayList<>();
+    List<CompletableFuture<CallRecord>> deliveries = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
         Statement statement = gate.createStatement()) {
       // Lock the call's row, so that both deliveries take their snapshots before either proceeds.
@@ -245,7 +247,7 @@ class OpenCallsTest extends TwinboxTest {
 
     assertThat(deliveries)
         .map(CompletableFuture::join)
-        .map(Known::forgotten)
+        .map(CallRecord::forgotten)
         .containsExactlyInAnyOrder(true, false);
     assertThat(count("transactional_inbox_call WHERE open_calls = 1")).isOne();
   }
@@ -260,7 +262,7 @@ class OpenCallsTest extends TwinboxTest {
             .formatted(jdbc.queryForObject("SELECT current_database()", String.class), isolation));
     jdbc.execute("ALTER FUNCTION call_begin SET lock_timeout TO 0");
     begin("E1");
-    CompletableFuture<Known> second;
+    CompletableFuture<CallRecord> second;
     try (Connection first = as("consume").getConnection()) {
       first.setAutoCommit(false);
       JdbcClient apply = JdbcClient.create(new SingleConnectionDataSource(first, true));
@@ -294,7 +296,7 @@ class OpenCallsTest extends TwinboxTest {
     end("refused", begin("refused"), true);
     repeatCall(Duration.ofHours(23));
 
-    assertThat(begin("unknown")).returns(true, Known::forgotten).returns(true, Known::atMostOnce);
+    assertThat(begin("unknown")).returns(true, CallRecord::forgotten).returns(true, CallRecord::atMostOnce);
     end("refused", begin("refused"), false);
     assertThat(begin("refused").forgotten()).as("the new setting's own call").isFalse();
   }
@@ -305,14 +307,14 @@ class OpenCallsTest extends TwinboxTest {
     store("E1", 0, 0, "now");
     jdbc.execute("SELECT inbox_restore_calls('ledger', now(), true, '0', 'INC-1')");
 
-    assertThat(begin("E1")).returns(true, Known::forgotten).returns(false, Known::maybeBusy);
+    assertThat(begin("E1")).returns(true, CallRecord::forgotten).returns(false, CallRecord::maybeBusy);
     assertThat(
             new JdbcTemplate(as("maintain"))
                 .queryForObject(
                     "SELECT call_answer_all(array_agg(id), 'sent', 'INC-1') FROM inbox_message",
                     Long.class))
         .isOne();
-    assertThat(begin("E1").answer()).isEqualTo("sent");
+    assertThat(begin("E1").response()).isEqualTo("sent");
   }
 
   @Test
@@ -330,12 +332,14 @@ class OpenCallsTest extends TwinboxTest {
     }
   }
 
-  private Known begin(String key, String files) {
+  private CallRecord begin(String key, String files) {
     return table.begin(
-        new Event(key, null, true, null, null), new RouteVersion("route", true, files), "settings");
+        new MessageInfo(key, null, true, null, null),
+        new RouteVersion("route", true, files),
+        "settings");
   }
 
-  private void keep(Known attempt, String rows) {
+  private void keep(CallRecord attempt, String rows) {
     table.database("E1", attempt, null).keep("{\"debt 1\": {\"rows\": \"%s\"}}".formatted(rows));
   }
 
@@ -371,7 +375,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(
             table
                 .begin(
-                    new Event("unknown", null, true, null, null),
+                    new MessageInfo("unknown", null, true, null, null),
                     new RouteVersion("edited", false, null),
                     "settings")
                 .routeChanged())
@@ -379,7 +383,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(
             table
                 .begin(
-                    new Event("refused", null, true, null, null),
+                    new MessageInfo("refused", null, true, null, null),
                     new RouteVersion("edited", false, null),
                     "settings")
                 .routeChanged())
@@ -396,7 +400,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(begin("Müller 1").routeChanged()).isFalse();
     assertThat(begin("東京-1").routeChanged()).isTrue();
     assertThat(begin("spaced ").routeChanged()).isTrue();
-    Event event = new Event("suffixes", null, true, null, null);
+    MessageInfo event = new MessageInfo("suffixes", null, true, null, null);
     assertThat(
             table.begin(event, new RouteVersion("route", false, null), "settings").routeChanged())
         .isTrue();
@@ -408,7 +412,7 @@ class OpenCallsTest extends TwinboxTest {
 
     assertThat(
             table.begin(
-                new Event("stored", null, false, null, null),
+                new MessageInfo("stored", null, false, null, null),
                 new RouteVersion("route", true, null),
                 "settings"))
         .isNull();
@@ -417,8 +421,8 @@ class OpenCallsTest extends TwinboxTest {
   @Test
   void aCallIsInFlightUntilAllOfItsConcurrentAttemptsHaveEnded() {
     store("twice", 1, 1, "tomorrow");
-    Known first = begin("twice");
-    Known second = begin("twice");
+    CallRecord first = begin("twice");
+    CallRecord second = begin("twice");
 
     end("twice", second, true);
     // End the same attempt twice, as happens when the database's response is lost.
@@ -440,7 +444,7 @@ class OpenCallsTest extends TwinboxTest {
   @Test
   void aMessageIsNeitherDiscardedNorErasedWhileItsCallIsInFlight() {
     long id = store("stored", 1, 1, "tomorrow");
-    Known stored = begin("stored");
+    CallRecord stored = begin("stored");
     begin("fresh");
     store("called by 0.4.0", 1, 1, "tomorrow");
     jdbc.update(
@@ -471,7 +475,7 @@ class OpenCallsTest extends TwinboxTest {
   void noCallBeginsWhileItsMessageIsBeingDiscarded(String repair) throws Exception {
     store("late", 1, 1, "tomorrow");
     jdbc.execute("ALTER FUNCTION call_begin SET lock_timeout TO 0");
-    CompletableFuture<Known> call;
+    CompletableFuture<CallRecord> call;
     try (Connection operator = dataSource(databaseUrl).getConnection()) {
       operator.setAutoCommit(false);
       new JdbcTemplate(new SingleConnectionDataSource(operator, true)).execute(repair);

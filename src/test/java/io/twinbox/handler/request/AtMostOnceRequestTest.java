@@ -36,7 +36,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
     }
     provider.loseAnswers(1);
 
-    assertThat(failure(CHARGE + options).isEffective()).isTrue();
+    assertThat(failure(CHARGE + options).mayHaveBeenMade()).isTrue();
     assertThat(provider.requests()).hasSize(6);
   }
 
@@ -48,7 +48,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
 
     assertThat(failure(CHARGE + "?" + option))
         .hasMessageContaining("that client might repeat it")
-        .returns(false, CallException::isEffective);
+        .returns(false, CallException::mayHaveBeenMade);
     assertThat(provider.requests()).isEmpty();
   }
 
@@ -70,7 +70,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
                         - to: PROVIDER/elsewhere
         """;
 
-    assertThat(failure(steps).isEffective()).isTrue();
+    assertThat(failure(steps).mayHaveBeenMade()).isTrue();
     assertThat(provider.requests()).hasSize(1);
   }
 
@@ -107,7 +107,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
 
       assertThat(failure.join())
           .returns(true, CallException::isOutage)
-          .returns(false, CallException::isEffective);
+          .returns(false, CallException::mayHaveBeenMade);
     }
   }
 

@@ -187,7 +187,7 @@ class CallRouteTest extends CallRouteFixture {
     provider.answerWith(request -> new Answer(409, body));
     assertThat(failure(CHARGE + "?okStatusCodeRange=200-299,409", true))
         .returns(true, CallException::isOutage)
-        .returns(true, CallException::isEffective);
+        .returns(true, CallException::mayHaveBeenMade);
   }
 
   @Test
@@ -217,7 +217,7 @@ class CallRouteTest extends CallRouteFixture {
     provider.answerWith(request -> new Answer(status, body, Map.of("Location", "/charges/1")));
     assertThat(failure(CHARGE))
         .returns(false, CallException::isOutage)
-        .returns(effective, CallException::isEffective);
+        .returns(effective, CallException::mayHaveBeenMade);
     assertThat(provider.requests()).as("redirects are not followed").hasSize(1);
   }
 
@@ -236,8 +236,8 @@ class CallRouteTest extends CallRouteFixture {
   void aRefusedCallCountsAsNotMadeAfterASuccessfulGetButNotAfterASuccessfulPost() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
     String second = "\n- to: PROVIDER/second";
-    assertThat(failure(CHARGE + "?httpMethod=GET" + second).isEffective()).isFalse();
-    assertThat(failure(CHARGE + second).isEffective()).isTrue();
+    assertThat(failure(CHARGE + "?httpMethod=GET" + second).mayHaveBeenMade()).isFalse();
+    assertThat(failure(CHARGE + second).mayHaveBeenMade()).isTrue();
   }
 
   @Test
@@ -263,7 +263,7 @@ class CallRouteTest extends CallRouteFixture {
       }
       assertThat(failure.join())
           .returns(true, CallException::isOutage)
-          .returns(true, CallException::isEffective)
+          .returns(true, CallException::mayHaveBeenMade)
           .hasMessageContaining("timed out");
     }
   }
@@ -310,7 +310,7 @@ class CallRouteTest extends CallRouteFixture {
     provider.answerWith(request -> new Answer(401, "{}"));
     assertThat(failure("- to: PROVIDER/payments" + oauth2()))
         .returns(true, CallException::isOutage)
-        .returns(false, CallException::isEffective);
+        .returns(false, CallException::mayHaveBeenMade);
     assertThat(request().path()).isEqualTo("/token");
   }
 
@@ -409,7 +409,7 @@ class CallRouteTest extends CallRouteFixture {
     gone.close();
     assertThat(failure("- to: " + gone.url()))
         .returns(true, CallException::isOutage)
-        .returns(false, CallException::isEffective)
+        .returns(false, CallException::mayHaveBeenMade)
         .hasMessageContaining("Connection refused");
   }
 
@@ -418,7 +418,7 @@ class CallRouteTest extends CallRouteFixture {
     provider.hold();
     assertThat(failure(CHARGE + "?responseTimeout=3000"))
         .returns(true, CallException::isOutage)
-        .returns(true, CallException::isEffective);
+        .returns(true, CallException::mayHaveBeenMade);
     Patience.eventually().untilAsserted(() -> assertThat(provider.charges()).hasSize(1));
   }
 
@@ -435,7 +435,7 @@ class CallRouteTest extends CallRouteFixture {
                 """));
     assertThat(failure(CHARGE + "?key=secret"))
         .returns(false, CallException::isOutage)
-        .returns(false, CallException::isEffective)
+        .returns(false, CallException::mayHaveBeenMade)
         .hasMessageEndingWith("The service answered 402: card_error, insufficient_funds, 4711")
         .hasNoCause();
   }

@@ -41,7 +41,7 @@ class CredentialTest extends CallRouteFixture {
 
     assertThat(failureOf(() -> run("1", Map.of(), false)))
         .hasMessageContaining("variableReceive: status")
-        .returns(false, CallException::isEffective)
+        .returns(false, CallException::mayHaveBeenMade)
         .returns(false, CallException::isOutage);
     assertThat(provider.requests()).isEmpty();
     assertThat(warnings).anyMatch(it -> it.remedy().contains("variableReceive: status"));

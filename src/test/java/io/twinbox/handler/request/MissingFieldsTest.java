@@ -48,7 +48,7 @@ class MissingFieldsTest extends CallRouteFixture {
 
     CallException failure = failure(steps.replace("FIELD", field));
     assertThat(failure).hasMessageContaining(optional).hasMessageNotContaining("A & B");
-    assertThat(failure.isEffective() || failure.isOutage()).isFalse();
+    assertThat(failure.mayHaveBeenMade() || failure.isOutage()).isFalse();
     assertThat(provider.requests()).isEmpty();
 
     assertThat(sent(steps, optional)).isEqualTo(sent(steps, "${body[none]}"));

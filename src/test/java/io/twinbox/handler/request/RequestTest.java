@@ -98,7 +98,7 @@ class RequestTest extends CallRouteFixture {
     String steps = stepsUnder("Send other fields");
     assertThat(failure(steps))
         .returns(false, CallException::isOutage)
-        .returns(false, CallException::isEffective)
+        .returns(false, CallException::mayHaveBeenMade)
         .hasMessageContaining("${body[invoice_id]} != null");
 
     payload = "{\"invoice_id\": \"INV-1\", \"total\": \"119.50\"}";
@@ -162,7 +162,7 @@ class RequestTest extends CallRouteFixture {
             "119, null")) {
       payload = "[" + arguments + "]";
       assertThat(failureOf(this::run))
-          .returns(false, CallException::isEffective)
+          .returns(false, CallException::mayHaveBeenMade)
           .hasMessageContaining("minorUnits: the ")
           .hasMessageNotContaining("119");
     }
@@ -256,7 +256,7 @@ class RequestTest extends CallRouteFixture {
     load("- setHeader: {name: CamelHttpPath, simple: '/${header.id}/refunds'}\n" + CHARGE);
     for (Map<String, String> id : List.of(Map.of("id", ".."), Map.<String, String>of())) {
       assertThat(failureOf(() -> run("INV-1", id, false)))
-          .returns(false, CallException::isEffective)
+          .returns(false, CallException::mayHaveBeenMade)
           .hasMessageContaining("would change the path");
     }
     assertThat(provider.requests()).isEmpty();
@@ -425,7 +425,7 @@ class RequestTest extends CallRouteFixture {
       assertThat(load(steps)).hasSize(1);
       assertThat(failureOf(this::run))
           .returns(false, CallException::isOutage)
-          .returns(true, CallException::isEffective)
+          .returns(true, CallException::mayHaveBeenMade)
           .hasMessageContaining("${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}");
       assertThat(provider.requests()).hasSize(1);
     }

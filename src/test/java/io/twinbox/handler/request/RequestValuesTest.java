@@ -202,7 +202,7 @@ class RequestValuesTest extends CallRouteFixture {
   void aValueThatCannotBeEscapedFailsItsMessage(String steps, String value, String error) {
     assertThat(failureOf(() -> send(steps, value)))
         .returns(false, CallException::isOutage)
-        .returns(false, CallException::isEffective)
+        .returns(false, CallException::mayHaveBeenMade)
         .hasMessageContaining(error)
         .hasMessageNotContaining("kim");
     assertThat(provider.requests()).isEmpty();

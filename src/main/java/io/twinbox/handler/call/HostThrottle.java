@@ -16,19 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The circuit breaker and adaptive rate limit of one host. {@link Pace} synchronises access.
+ * The circuit breaker and adaptive rate limit of one host. {@link CallThrottle} synchronises
+ * access.
  *
  * <p>If several messages fail and none succeeds, the host counts as unavailable, and gets one probe
  * per second. A message that fails while others succeed backs off alone, and does not slow the
  * host.
  */
-final class HostPace {
+final class HostThrottle {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.consume");
   private static final int OUTAGE_THRESHOLD = 5;
   private static final int PAUSE_THRESHOLD = 3;
   private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
 
-  private final RateLimit limit = new RateLimit();
+  private final AdaptiveRateLimit limit = new AdaptiveRateLimit();
 
   /** The keys of messages that have failed since the last success. */
   private final Set<String> failing = new HashSet<>();
@@ -45,16 +46,16 @@ final class HostPace {
   }
 
   Instant nextCall(Instant now) {
-    return Collections.max(List.of(limit.nextTurn(now), isUnavailable() ? nextProbe : now, now));
+    return Collections.max(List.of(limit.nextCall(now), isUnavailable() ? nextProbe : now, now));
   }
 
   void reserve(Instant now) {
-    limit.takeTurn(now);
+    limit.reserve(now);
     nextProbe = isUnavailable() ? now.plus(BETWEEN_PROBES) : now;
   }
 
   void cancelReservation(Instant now) {
-    limit.passTurn(now);
+    limit.cancelReservation(now);
     nextProbe = Instant.MIN;
   }
 
@@ -70,26 +71,26 @@ final class HostPace {
   }
 
   /** Whether other messages have succeeded since this one last failed. */
-  boolean failsAlone(Event event) {
-    return event.failedAt() != null && !lastSuccess.isBefore(event.failedAt());
+  boolean failsAlone(MessageInfo message) {
+    return message.failedAt() != null && !lastSuccess.isBefore(message.failedAt());
   }
 
   /** Records a failure for which the host may be to blame. */
-  void slowDown(Event event, CallException failure, Instant began, Instant now) {
+  void slowDown(MessageInfo message, CallException failure, Instant began, Instant now) {
     if (failure.isRateLimit()) {
       limit.exceeded(began, now);
     } else if (!isUnavailable()) {
-      failing.add(event.key());
+      failing.add(message.key());
     }
   }
 
   /** One Retry-After may concern a single customer, so only several of them pause the host. */
-  void noteRetryAfter(String host, Event event, CallException failure, Instant now) {
+  void noteRetryAfter(String host, MessageInfo message, CallException failure, Instant now) {
     if (!failure.isRateLimit() && failure.status() != HttpStatus.SC_SERVICE_UNAVAILABLE) {
       return;
     }
     askedToWait.put(
-        event.orderingKey() == null ? event.key() : event.orderingKey(),
+        message.orderingKey() == null ? message.key() : message.orderingKey(),
         now.plus(failure.retryAfter()));
     askedToWait.values().removeIf(end -> !end.isAfter(now));
     if (askedToWait.size() < PAUSE_THRESHOLD) {
@@ -118,11 +119,11 @@ final class HostPace {
             + pausedUntil.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  Retry retry(Event event, CallException failure) {
+  Retry retry(MessageInfo message, CallException failure) {
     if (!failure.isOutage() && !isUnavailable()) {
       return Retry.COUNTED;
     }
-    if (failsAlone(event)) {
+    if (failsAlone(message)) {
       return Retry.BACKOFF;
     }
     return isUnavailable() || failure.isRateLimit() ? Retry.SOON : Retry.SHORT_BACKOFF;

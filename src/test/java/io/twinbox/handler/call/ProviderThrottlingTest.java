@@ -19,7 +19,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** Tests how the throttling of calls affects stored messages, also across a restart. */
 @Tag("long")
-class ProviderPaceTest extends TwinboxTest {
+class ProviderThrottlingTest extends TwinboxTest {
 
   private final LocalProvider provider = new LocalProvider(0);
 

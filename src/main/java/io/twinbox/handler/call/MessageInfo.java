@@ -10,5 +10,5 @@ import java.time.Instant;
  * @param failedAt when the message's last attempt failed, or null
  * @param orderingKey the message's ordering key, or null if it has none
  */
-public record Event(
+public record MessageInfo(
     String key, String waitsFor, boolean stored, Instant failedAt, String orderingKey) {}

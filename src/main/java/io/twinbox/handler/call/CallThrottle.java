@@ -19,16 +19,16 @@ import org.apache.hc.core5.http.HttpStatus;
  * Decides when the next message may call the external service, by handing out {@link Permit}s. A
  * message without a permit occupies no worker, and is not acknowledged.
  *
- * <p>If the route has one host, permits follow that host's {@link HostPace}. With several hosts, a
- * message's host is known only just before its request, and the message is stored if that host is
- * not ready. Calls that are made at most once also have a {@link LossLimit}.
+ * <p>If the route has one host, permits follow that host's {@link HostThrottle}. With several
+ * hosts, a message's host is known only just before its request, and the message is stored if that
+ * host is not ready. Calls that are made at most once also have a {@link LossLimit}.
  */
-public final class Pace {
+public final class CallThrottle {
   private final InstantSource clock;
   private final LossLimit losses = new LossLimit();
   private final RequestSlots slots = new RequestSlots();
-  private final HostPace onlyHost = new HostPace();
-  private final Map<String, HostPace> hosts = boundedMap();
+  private final HostThrottle onlyHost = new HostThrottle();
+  private final Map<String, HostThrottle> hosts = boundedMap();
   private final boolean atMostOnce;
 
   /** The keys of messages that have hit a rate limit. */
@@ -38,11 +38,11 @@ public final class Pace {
   private boolean storedAreNext;
   private boolean probesWithNewest;
 
-  public Pace(InstantSource clock) {
+  public CallThrottle(InstantSource clock) {
     this(clock, false);
   }
 
-  Pace(InstantSource clock, boolean atMostOnce) {
+  CallThrottle(InstantSource clock, boolean atMostOnce) {
     this.clock = clock;
     this.atMostOnce = atMostOnce;
   }
@@ -83,7 +83,7 @@ public final class Pace {
   private long nanosUntilPermit(Instant now) {
     Instant next =
         Collections.max(
-            List.of(onlyHost.nextCall(now), slots.next(now), atMostOnce ? losses.nextTurn() : now));
+            List.of(onlyHost.nextCall(now), slots.next(now), atMostOnce ? losses.nextCall() : now));
     return Duration.between(now, next).toNanos();
   }
 
@@ -93,9 +93,9 @@ public final class Pace {
     if (nanosUntilPermit(now) > 0) {
       return null;
     }
-    slots.take(now);
+    slots.reserve(now);
     onlyHost.reserve(now);
-    losses.takeTurn(now);
+    losses.reserve(now);
     storedAreNext = !stored;
     return new Permit(stored);
   }
@@ -103,7 +103,7 @@ public final class Pace {
   /** Lets one message make its call. Whoever holds it has to release it, used or not. */
   public final class Permit implements RequestSequence.Throttle {
     private final boolean stored;
-    private HostPace host = onlyHost;
+    private HostThrottle host = onlyHost;
     private String hostName = "the service";
     private Instant began;
     private boolean hasUsedSlot;
@@ -114,7 +114,7 @@ public final class Pace {
     }
 
     void beginCall() {
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         began = clock.instant();
         host.began(began);
       }
@@ -127,9 +127,9 @@ public final class Pace {
     @Override
     public void awaitSlot() {
       Duration wait;
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         Instant now = clock.instant();
-        wait = Duration.between(now, hasUsedSlot ? slots.take(now) : now);
+        wait = Duration.between(now, hasUsedSlot ? slots.reserve(now) : now);
         hasUsedSlot = true;
       }
       Uninterruptibles.sleepUninterruptibly(wait);
@@ -137,12 +137,12 @@ public final class Pace {
 
     @Override
     public void admit(String name, boolean mayPostpone) {
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         if (hasSeveralHosts && !name.equals(hostName)) {
           Instant now = clock.instant();
           // The previous request's host is available, because an outage would have ended the call.
           host.responded(now);
-          host = hosts.computeIfAbsent(name, unknown -> new HostPace());
+          host = hosts.computeIfAbsent(name, unknown -> new HostThrottle());
           Duration wait = Duration.between(now, host.nextCall(now));
           if (mayPostpone && !wait.isZero()) {
             hasUsedSlot = false;
@@ -160,13 +160,13 @@ public final class Pace {
     }
 
     String describePause() {
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         return host.describePause(clock.instant());
       }
     }
 
     void succeeded() {
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         isSpent = true;
         losses.succeeded();
         host.responded(clock.instant());
@@ -174,17 +174,17 @@ public final class Pace {
     }
 
     /** Records a failed call, and returns when its message is tried again. */
-    Retry failed(Event event, CallException failure) {
-      boolean isLost = atMostOnce && failure.isEffective();
+    Retry failed(MessageInfo message, CallException failure) {
+      boolean isLost = atMostOnce && failure.mayHaveBeenMade();
       if (!isLost && !failure.isOutage() && failure.status() == 0) {
         // The route itself has failed, so count the failure against the message, not the host.
         return Retry.COUNTED;
       }
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         Instant now = clock.instant();
         isSpent = true;
         if (isLost) {
-          host.noteRetryAfter(hostName, event, failure, now);
+          host.noteRetryAfter(hostName, message, failure, now);
           return Retry.NEVER;
         }
         losses.refund();
@@ -196,23 +196,24 @@ public final class Pace {
         probesWithNewest ^= !stored;
         // Count a message's first 429 against the host even on a retry, because retries alone can
         // exceed the host's rate limit.
-        if ((failure.isRateLimit() && limitedBefore.add(event.key())) || !host.failsAlone(event)) {
-          host.noteRetryAfter(hostName, event, failure, now);
-          host.slowDown(event, failure, began, now);
+        if ((failure.isRateLimit() && limitedBefore.add(message.key()))
+            || !host.failsAlone(message)) {
+          host.noteRetryAfter(hostName, message, failure, now);
+          host.slowDown(message, failure, began, now);
         }
-        return host.retry(event, failure);
+        return host.retry(message, failure);
       }
     }
 
     /** Makes an unused permit available to the next message. Does nothing for a used permit. */
     public void release() {
-      synchronized (Pace.this) {
+      synchronized (CallThrottle.this) {
         if (isSpent) {
           return;
         }
         isSpent = true;
         if (!hasUsedSlot) {
-          slots.giveBack(clock.instant());
+          slots.cancelReservation(clock.instant());
         }
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());

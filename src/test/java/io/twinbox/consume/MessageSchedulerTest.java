@@ -8,9 +8,9 @@ import static org.mockito.Mockito.when;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.twinbox.consume.Lanes.Run;
+import io.twinbox.consume.MessageScheduler.Assignment;
 import io.twinbox.database.Pause;
-import io.twinbox.handler.call.Pace;
+import io.twinbox.handler.call.CallThrottle;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the order in which waiting messages are handed to the workers. */
-class LanesTest {
+class MessageSchedulerTest {
 
-  private final Pace pace = spy(new Pace(InstantSource.system()));
+  private final CallThrottle throttle = spy(new CallThrottle(InstantSource.system()));
   private boolean paused;
   private final Pause pause =
       mock(Pause.class, call -> call.getMethod().getReturnType() == boolean.class ? !paused : null);
   private final Semaphore oversized = new Semaphore(1);
-  private Lanes lanes = new Lanes(pace, pause, 100, oversized, 0);
+  private MessageScheduler scheduler = new MessageScheduler(throttle, pause, 100, oversized, 0);
 
   private void add(String key, String orderingKey, long memory) {
     add(key, orderingKey, memory, null);
@@ -45,13 +45,13 @@ class LanesTest {
         new Delivery(
             PubsubMessage.newBuilder().setOrderingKey(orderingKey).build(), key, row, source);
     delivery.needsMemory(memory);
-    lanes.add(delivery);
+    scheduler.add(delivery);
   }
 
-  private Run next(String key) throws InterruptedException {
-    Run run = lanes.take(1).get(0);
-    assertThat(run.messages()).extracting(delivery -> delivery.key).containsExactly(key);
-    return run;
+  private Assignment next(String key) throws InterruptedException {
+    Assignment assignment = scheduler.take(1).get(0);
+    assertThat(assignment.messages()).extracting(delivery -> delivery.key).containsExactly(key);
+    return assignment;
   }
 
   @Test
@@ -64,22 +64,22 @@ class LanesTest {
     add("small", "", 0);
     add("also small", "", 0);
 
-    Run large = next("large");
+    Assignment large = next("large");
     next("small");
-    lanes.release(large, true);
-    Run larger = next("larger than the limit");
+    scheduler.release(large, true);
+    Assignment larger = next("larger than the limit");
     next("also small");
-    lanes.release(larger, true);
+    scheduler.release(larger, true);
     next("would fit");
     next("behind it");
   }
 
   @Test
   void onlyOneConsumerOfAProcessAtATimeMayExceedItsShareOfMemory() throws InterruptedException {
-    Lanes ofOtherConsumer = lanes;
+    MessageScheduler ofOtherConsumer = scheduler;
     add("first", "", 500);
-    Run first = next("first");
-    lanes = new Lanes(pace, pause, 100, oversized, 0);
+    Assignment first = next("first");
+    scheduler = new MessageScheduler(throttle, pause, 100, oversized, 0);
     add("second", "", 500);
     add("small", "", 0);
 
@@ -92,41 +92,41 @@ class LanesTest {
   @Test
   void someOrderingKeysAreDrainedFirstWhileTheRestAreServedRoundRobin()
       throws InterruptedException {
-    lanes = new Lanes(pace, pause, 100, oversized, 1);
+    scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
       for (String orderingKey : List.of("A", "B", "C")) {
         add(orderingKey + i, orderingKey, 0);
       }
     }
 
-    Run drained = next("A1");
-    Run other = next("B1");
-    lanes.release(drained, true);
+    Assignment drained = next("A1");
+    Assignment other = next("B1");
+    scheduler.release(drained, true);
     drained = next("A2");
-    lanes.release(other, true);
+    scheduler.release(other, true);
     other = next("C1");
-    lanes.release(drained, true);
-    lanes.release(next("A3"), true);
+    scheduler.release(drained, true);
+    scheduler.release(next("A3"), true);
 
-    lanes.release(other, true);
-    lanes.release(next("C2"), true);
-    lanes.release(next("C3"), true);
+    scheduler.release(other, true);
+    scheduler.release(next("C2"), true);
+    scheduler.release(next("C3"), true);
     next("B2");
   }
 
   /** Claiming a stored message counts as an attempt, which a pause must not waste. */
   @Test
   void aStoredMessageThatWasClaimedBeforeAPauseIsStillProcessed() throws InterruptedException {
-    lanes = new Lanes(pace, pause, 100, oversized, 1);
+    scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     add("first", "A", 0);
     add("second", "A", 0);
-    Run first = next("first");
+    Assignment first = next("first");
     addStored("stored", "B");
     paused = true;
-    lanes.release(first, true);
+    scheduler.release(first, true);
 
     next("stored");
-    assertThat(lanes.permitsForStored(1)).isEmpty();
+    assertThat(scheduler.permitsForStored(1)).isEmpty();
     paused = false;
     next("second");
   }
@@ -137,10 +137,10 @@ class LanesTest {
     add("second", "", 0);
 
     next("first");
-    assertThat(lanes.permitsForStored(1)).hasSize(1);
-    assertThat(lanes.permitsForStored(1)).isEmpty();
+    assertThat(scheduler.permitsForStored(1)).hasSize(1);
+    assertThat(scheduler.permitsForStored(1)).isEmpty();
     next("second");
-    assertThat(lanes.permitsForStored(3)).hasSize(3);
+    assertThat(scheduler.permitsForStored(3)).hasSize(3);
   }
 
   @Test
@@ -148,16 +148,16 @@ class LanesTest {
       throws InterruptedException {
     addStored("first", "C");
     add("fresh", "C", 0);
-    Run first = next("first");
+    Assignment first = next("first");
     addStored("second", "C");
     add("other key", "D", 0);
     next("other key");
-    lanes.release(first, true);
-    Run second = next("second");
+    scheduler.release(first, true);
+    Assignment second = next("second");
 
     IntStream.range(0, 100).forEach(i -> add("later " + i, "C", 0));
     addStored("third", "C");
-    lanes.release(second, true);
+    scheduler.release(second, true);
     next("third");
     next("fresh");
   }
@@ -166,14 +166,14 @@ class LanesTest {
   void messagesBehindAPostponedMessageOfTheirOrderingKeyAreHeldBackInOneBatch()
       throws InterruptedException {
     IntStream.range(0, 4).forEach(i -> add("event " + i, "C", 0));
-    Run failed = next("event 0");
+    Assignment failed = next("event 0");
     failed.messages().get(0).postpone();
-    lanes.release(failed, true);
+    scheduler.release(failed, true);
     add("later", "C", 0);
 
-    Run behind = lanes.take(1).get(0);
+    Assignment behind = scheduler.take(1).get(0);
     assertThat(behind.messages()).hasSize(3).allMatch(Delivery::isHeldBack);
-    lanes.release(behind, true);
+    scheduler.release(behind, true);
     assertThat(next("later").messages().get(0).isHeldBack()).isFalse();
   }
 
@@ -183,7 +183,7 @@ class LanesTest {
   void aWaitingMessageStartsWhenAPermitIsAvailableEarlierThanExpected()
       throws InterruptedException {
     doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
-        .when(pace)
+        .when(throttle)
         .nanosUntilPermit();
     add("fresh", "", 0);
 

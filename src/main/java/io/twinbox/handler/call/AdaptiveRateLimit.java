@@ -13,7 +13,7 @@ import java.util.Deque;
  * <p>Camel's throttle and resilience4j's RateLimiter cannot be used, because they need a fixed
  * rate.
  */
-final class RateLimit {
+final class AdaptiveRateLimit {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -34,7 +34,7 @@ final class RateLimit {
   private double allowed = Double.POSITIVE_INFINITY;
   private Instant recoversFrom = Instant.EPOCH;
   private Instant pausedUntil = Instant.EPOCH;
-  private Instant lastTurn = Instant.EPOCH;
+  private Instant lastCall = Instant.EPOCH;
 
   private double perSecond(Instant now) {
     long since = now.toEpochMilli() - recoversFrom.toEpochMilli();
@@ -42,20 +42,20 @@ final class RateLimit {
     return Math.max(0.8 * allowed, 0.5) * Math.pow(2, periods * periods);
   }
 
-  private long nanosPerTurn(Instant now) {
+  private long nanosPerCall(Instant now) {
     return allowed == Double.POSITIVE_INFINITY ? 0 : (long) (1e9 / perSecond(now));
   }
 
-  Instant nextTurn(Instant now) {
-    return latest(lastTurn.plusNanos(nanosPerTurn(now)), pausedUntil);
+  Instant nextCall(Instant now) {
+    return latest(lastCall.plusNanos(nanosPerCall(now)), pausedUntil);
   }
 
-  void takeTurn(Instant now) {
-    lastTurn = latest(lastTurn.plusNanos(nanosPerTurn(now)), now.minus(SLACK));
+  void reserve(Instant now) {
+    lastCall = latest(lastCall.plusNanos(nanosPerCall(now)), now.minus(SLACK));
   }
 
-  void passTurn(Instant now) {
-    lastTurn = lastTurn.minusNanos(nanosPerTurn(now));
+  void cancelReservation(Instant now) {
+    lastCall = lastCall.minusNanos(nanosPerCall(now));
   }
 
   void began(Instant now) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.call.Pace.Permit;
+import io.twinbox.handler.call.CallThrottle.Permit;
 import io.twinbox.handler.request.CallException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,17 +22,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how fast a process may call an external service, with a fake clock. */
-class PaceTest {
+class CallThrottleTest {
 
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-  private Pace pace = new Pace(() -> now);
+  private CallThrottle throttle = new CallThrottle(() -> now);
 
   private String host = "provider";
   private String orderingKey;
 
   /** Begins a call with a ready-made permit, without waiting for the rate limit. */
   private Permit call() {
-    Permit permit = pace.new Permit(false);
+    Permit permit = throttle.new Permit(false);
     permit.beginCall();
     permit.admit(host, true);
     return permit;
@@ -43,14 +43,14 @@ class PaceTest {
     boolean outage = status != 402 && (status != 403 || retryAfter > 0);
     return call()
         .failed(
-            new Event(key, null, failedAt != null, failedAt, orderingKey),
+            new MessageInfo(key, null, failedAt != null, failedAt, orderingKey),
             new CallException(outage, false, "", status, Duration.ofSeconds(retryAfter), false));
   }
 
   private void outcomeIsUnknown(boolean outage) {
     call()
         .failed(
-            new Event("key " + now, null, false, null, null),
+            new MessageInfo("key " + now, null, false, null, null),
             new CallException(outage, true, "", outage ? 502 : 302, Duration.ZERO, false));
   }
 
@@ -63,7 +63,7 @@ class PaceTest {
     int turns = 0;
     for (int millis = 0; millis < 1_000 * seconds; millis++) {
       now = now.plusMillis(1);
-      if (pace.tryAcquire(false) != null) {
+      if (throttle.tryAcquire(false) != null) {
         turns++;
         call.run();
       }
@@ -98,12 +98,12 @@ class PaceTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void only26AtMostOnceCallsAreAttemptedDuringAnHourOfUnknownOutcomes(boolean outage) {
-    pace = new Pace(() -> now, true);
+    throttle = new CallThrottle(() -> now, true);
     int calls = 0;
     for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
       // Simulate a poll for stored messages that finds none and returns its permit.
-      Optional.ofNullable(pace.tryAcquire(true)).ifPresent(Permit::release);
-      for (; calls < 1_000 && pace.tryAcquire(false) != null; calls++) {
+      Optional.ofNullable(throttle.tryAcquire(true)).ifPresent(Permit::release);
+      for (; calls < 1_000 && throttle.tryAcquire(false) != null; calls++) {
         outcomeIsUnknown(outage);
       }
     }
@@ -115,7 +115,7 @@ class PaceTest {
 
   @Test
   void atMostOnceCallsSlowDownWhileTheyHangOrMostOfThemFail() {
-    pace = new Pace(() -> now, true);
+    throttle = new CallThrottle(() -> now, true);
     assertThat(turns(20, () -> {})).isEqualTo(9);
 
     Random random = new Random(1);
@@ -132,7 +132,7 @@ class PaceTest {
 
   @Test
   void atMostOnceCallsDoNotBackOffAfterFailuresThatCertainlyHadNoEffect() {
-    pace = new Pace(() -> now, true);
+    throttle = new CallThrottle(() -> now, true);
 
     assertThat(turns(1, () -> fails("declined " + now, null, 402, 0))).isEqualTo(1_000);
     assertThat(turns(25, () -> fails("key " + now, null, 0, 0))).isBetween(25, 31);
@@ -142,7 +142,7 @@ class PaceTest {
   void repeatedFailuresOfOneMessageDoNotMarkTheServiceAsUnavailable() {
     for (int i = 0; i < 100; i++) {
       assertThat(fails("stuck", now, 500, 0)).isEqualTo(Retry.SHORT_BACKOFF);
-      assertThat(pace.isUnavailable()).isFalse();
+      assertThat(throttle.isUnavailable()).isFalse();
     }
   }
 
@@ -150,7 +150,7 @@ class PaceTest {
   void refusedCallsUseUpAttemptsAndNeverMarkTheServiceAsUnavailable() {
     assertThat(IntStream.range(0, 100).mapToObj(i -> fails("declined " + i, null, 402, 0)))
         .containsOnly(Retry.COUNTED);
-    assertThat(pace.isUnavailable()).isFalse();
+    assertThat(throttle.isUnavailable()).isFalse();
   }
 
   @ParameterizedTest
@@ -204,14 +204,15 @@ class PaceTest {
 
   @Test
   void podsTogetherNeverExceedTheLimitInAnySecond() {
-    List<Pace> pods = List.of(pace, new Pace(() -> now), new Pace(() -> now));
+    List<CallThrottle> pods =
+        List.of(throttle, new CallThrottle(() -> now), new CallThrottle(() -> now));
     pods.forEach(pod -> pod.share(5, pods.size(), pods.indexOf(pod)));
     List<Instant> requests = new ArrayList<>();
     Random random = new Random(1);
     for (Instant end = now.plusSeconds(100);
         now.isBefore(end);
         now = now.plusMillis(random.nextInt(8))) {
-      Pace pod = pods.get(random.nextInt(pods.size()));
+      CallThrottle pod = pods.get(random.nextInt(pods.size()));
       Permit permit = pod.tryAcquire(false);
       if (permit != null) {
         requests.add(now);
@@ -229,12 +230,12 @@ class PaceTest {
 
   @Test
   void messagesThatSendNoRequestDoNotCountTowardsTheRateLimit() {
-    pace.share(1, 1, 0);
-    now = now.plusNanos(pace.nanosUntilPermit());
+    throttle.share(1, 1, 0);
+    now = now.plusNanos(throttle.nanosUntilPermit());
     for (int i = 0; i < 1_000; i++) {
-      Permit permit = pace.tryAcquire(false);
+      Permit permit = throttle.tryAcquire(false);
       assertThat(permit).isNotNull();
-      assertThat(pace.tryAcquire(false)).isNull();
+      assertThat(throttle.tryAcquire(false)).isNull();
       now = now.plusMillis(5);
       permit.release();
     }
@@ -271,7 +272,7 @@ class PaceTest {
   @ParameterizedTest
   @CsvSource({"429, 900", "503, 900", "429, 0", "500, 0", "0, 0"})
   void aHostThatFailsDelaysNoOtherHost(int status, int retryAfter) {
-    pace.expectSeveralHosts(true);
+    throttle.expectSeveralHosts(true);
 
     assertThatThrownBy(
             () ->

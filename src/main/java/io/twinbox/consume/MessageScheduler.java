@@ -1,0 +1,309 @@
+package io.twinbox.consume;
+
+import static com.google.common.collect.Iterators.filter;
+
+import com.google.common.primitives.Longs;
+import io.twinbox.database.Pause;
+import io.twinbox.handler.call.CallThrottle;
+import io.twinbox.handler.call.CallThrottle.Permit;
+import io.twinbox.pubsub.Messages;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Decides which message a worker gets next. Each ordering key has a queue, and a message without an
+ * ordering key is alone in its queue. A queue is either ready or assigned to one worker, so its
+ * messages stay in order, and a slow message delays no other ordering key.
+ *
+ * <p>Ready queues are served round-robin. See "How a message gets a thread" in
+ * docs/architecture.md.
+ */
+final class MessageScheduler {
+
+  /** The messages at the head of a queue that one worker has, until {@link #release} is called. */
+  record Assignment(KeyQueue queue, List<Delivery> messages) {}
+
+  record KeyQueue(String key, Deque<Delivery> messages) {
+    Delivery head() {
+      return messages.element();
+    }
+  }
+
+  /** The limit for messages that wait in memory behind a stored one, or are stored in one batch. */
+  private static final int MAX_HELD_BACK = 100;
+
+  private final Map<String, KeyQueue> byKey = new HashMap<>();
+  private final Deque<KeyQueue> ready = new ArrayDeque<>();
+
+  /** Idle workers wait for this lock, so that a new message wakes only one of them. */
+  private final Object idleWorkers = new Object();
+
+  /**
+   * The ordering keys whose queues have priority until they are empty. Pub/Sub can move an ordering
+   * key to a new pod only while this pod holds none of that key's messages.
+   */
+  private final Set<String> draining = new HashSet<>();
+
+  private final int maxDraining;
+  private final CallThrottle throttle;
+  private final Pause pause;
+  private final long memoryLimit;
+  private final Semaphore oversized;
+  private long memoryInUse;
+  private boolean storedAreWaiting;
+
+  /**
+   * Creates an empty scheduler.
+   *
+   * @param oversized the semaphore that is held while one message exceeds the memory limit
+   * @param maxDraining how many queues may have priority; must be less than the number of workers
+   */
+  MessageScheduler(
+      CallThrottle throttle, Pause pause, long memoryLimit, Semaphore oversized, int maxDraining) {
+    this.oversized = oversized;
+    this.maxDraining = maxDraining;
+    this.throttle = throttle;
+    this.pause = pause;
+    this.memoryLimit = memoryLimit;
+  }
+
+  synchronized void add(Delivery delivery) {
+    String key = Messages.orderingKey(delivery.message);
+    KeyQueue queue = byKey.get(key);
+    if (queue == null) {
+      queue = new KeyQueue(key, new ArrayDeque<>(List.of(delivery)));
+      if (key != null) {
+        byKey.put(key, queue);
+      }
+      makeReady(queue);
+    } else if (!delivery.isStored()) {
+      queue.messages.addLast(delivery);
+    } else if (queue.head().isStored() && queue.messages.size() <= MAX_HELD_BACK) {
+      queue.messages.addFirst(delivery);
+    } else {
+      // Give the stored message its own queue. The inbox then stores the later messages of its
+      // ordering key behind it, instead of letting them fill Pub/Sub's flow control.
+      makeReady(new KeyQueue(null, new ArrayDeque<>(List.of(delivery))));
+    }
+  }
+
+  private void makeReady(KeyQueue queue) {
+    while (!queue.messages.isEmpty() && !queue.head().isStored() && !queue.head().source.isOpen()) {
+      queue.messages.remove().source.nack();
+    }
+    if (queue.messages.isEmpty()) {
+      byKey.remove(queue.key);
+      draining.remove(queue.key);
+    } else if (queue.head().isStored()
+        || draining.contains(queue.key) && queue.head().memory() == 0) {
+      ready.addFirst(queue);
+    } else {
+      ready.addLast(queue);
+    }
+    notifyAll();
+  }
+
+  /** Nacks the waiting messages of a stopped subscription. Assigned queues follow on release. */
+  synchronized void giveBack() {
+    List<KeyQueue> queues = List.copyOf(ready);
+    ready.clear();
+    queues.forEach(this::makeReady);
+  }
+
+  /**
+   * Waits for a message that may begin, and adds others that can share its transaction. The worker
+   * must call {@link Pause#end} when it has finished, so that a pause can be confirmed.
+   */
+  List<Assignment> take(int limit) throws InterruptedException {
+    synchronized (idleWorkers) {
+      return awaitAssignments(limit);
+    }
+  }
+
+  private synchronized List<Assignment> awaitAssignments(int limit) throws InterruptedException {
+    KeyQueue queue = removeNext();
+    while (queue == null) {
+      if (ready.isEmpty()) {
+        wait();
+      } else {
+        TimeUnit.NANOSECONDS.timedWait(this, nanosUntilPermit());
+      }
+      queue = removeNext();
+    }
+    Delivery first = queue.head();
+    if (first.isHeldBack()) {
+      Stream<Delivery> held = queue.messages.stream().takeWhile(Delivery::isHeldBack);
+      return List.of(new Assignment(queue, held.limit(MAX_HELD_BACK).toList()));
+    }
+    memoryInUse += first.memory();
+    return limit > 1 && first.mayShare()
+        ? assignBatch(queue, limit)
+        : List.of(new Assignment(queue, List.of(first)));
+  }
+
+  /**
+   * Removes the next queue that has memory and a permit, or returns null. A stored message begins
+   * even during a pause, because claiming it has already used up one of its attempts.
+   */
+  private KeyQueue removeNext() {
+    boolean paused = !pause.tryBegin();
+    KeyQueue next =
+        firstThatFitsInMemory(filter(byPriority(), queue -> !paused || queue.head().isStored()));
+    if (next != null && acquireMemoryAndPermit(next)) {
+      ready.remove(next);
+      if (paused) {
+        pause.handOver();
+      }
+      return next;
+    }
+    if (!paused) {
+      pause.end();
+    }
+    return null;
+  }
+
+  /** Returns the ready queues in order, or in reverse if the newest should probe an outage. */
+  private Iterator<KeyQueue> byPriority() {
+    return throttle.newestIsNext() && !ready.isEmpty() && !ready.element().head().isStored()
+        ? ready.descendingIterator()
+        : ready.iterator();
+  }
+
+  /** Lets small messages overtake a large one that waits for memory, but keeps large ones FIFO. */
+  private KeyQueue firstThatFitsInMemory(Iterator<KeyQueue> queues) {
+    boolean largeMessageWaits = false;
+    while (queues.hasNext()) {
+      KeyQueue queue = queues.next();
+      long memory = queue.head().memory();
+      boolean fits =
+          memoryInUse + memory <= memoryLimit
+              || (memoryInUse == 0 && oversized.availablePermits() > 0);
+      if (memory == 0 || (fits && !largeMessageWaits)) {
+        return queue;
+      }
+      largeMessageWaits = true;
+    }
+    return null;
+  }
+
+  private boolean acquireMemoryAndPermit(KeyQueue queue) {
+    boolean isOversized = queue.head().memory() > memoryLimit;
+    if (isOversized && !oversized.tryAcquire()) {
+      return false;
+    }
+    boolean acquired = acquirePermit(queue);
+    if (isOversized && !acquired) {
+      oversized.release();
+    }
+    return acquired;
+  }
+
+  /**
+   * Acquires a permit, unless the message is stored and has one, or is held back and needs none.
+   */
+  private boolean acquirePermit(KeyQueue queue) {
+    Delivery first = queue.head();
+    if (first.isStored() || first.isHeldBack()) {
+      return true;
+    }
+    boolean storedGoFirst = storedAreWaiting && throttle.storedAreNext();
+    first.permit = storedGoFirst ? null : throttle.tryAcquire(false);
+    return first.permit != null;
+  }
+
+  /**
+   * Waits for permits for stored messages, which meanwhile get every second permit. Permits are
+   * acquired before the messages are claimed, because a claim expires after a minute.
+   */
+  synchronized List<Permit> awaitPermitsForStored(int limit, Duration timeout)
+      throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    storedAreWaiting = true;
+    try {
+      for (long left = timeout.toNanos(); left > 0; left = end - System.nanoTime()) {
+        List<Permit> permits = permitsForStored(limit);
+        if (!permits.isEmpty()) {
+          return permits;
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, nanosUntilPermit()));
+      }
+      return List.of();
+    } finally {
+      storedAreWaiting = false;
+      notifyAll();
+    }
+  }
+
+  /** Returns how long to wait: at most 50 ms, because releasing a permit wakes nobody. */
+  private long nanosUntilPermit() {
+    long nanos = pause.allowsWork() ? throttle.nanosUntilPermit() : Long.MAX_VALUE;
+    return Longs.constrainToRange(nanos, 2_000_000, 50_000_000);
+  }
+
+  /** Returns a permit for each stored message that may be claimed now. */
+  synchronized List<Permit> permitsForStored(int limit) {
+    boolean storedMayGo =
+        throttle.storedAreNext() || ready.isEmpty() || ready.getLast().head().isStored();
+    List<Permit> permits = new ArrayList<>();
+    while (storedMayGo && permits.size() < limit && pause.allowsWork()) {
+      Permit permit = throttle.tryAcquire(true);
+      if (permit == null) {
+        break;
+      }
+      permits.add(permit);
+    }
+    return permits;
+  }
+
+  private List<Assignment> assignBatch(KeyQueue first, int limit) {
+    List<Assignment> assignments = new ArrayList<>();
+    int room = limit;
+    for (KeyQueue queue = first; queue != null; ) {
+      Assignment assignment =
+          new Assignment(
+              queue, queue.messages.stream().limit(room).takeWhile(Delivery::mayShare).toList());
+      assignments.add(assignment);
+      room -= assignment.messages.size();
+      boolean more = room > 0 && !ready.isEmpty() && ready.element().head().mayShare();
+      queue = more ? ready.remove() : null;
+    }
+    return assignments;
+  }
+
+  /**
+   * Ends an assignment, and makes its queue ready for the next worker.
+   *
+   * @param finished false if the messages stay in the queue to be assigned again
+   */
+  synchronized void release(Assignment assignment, boolean finished) {
+    for (Delivery delivery : assignment.messages) {
+      memoryInUse -= delivery.memory();
+      if (delivery.memory() > memoryLimit) {
+        oversized.release();
+      }
+      if (finished) {
+        assignment.queue.messages.remove(delivery);
+      }
+    }
+    if (assignment.messages.get(0).holdsBackLaterMessages()) {
+      assignment.queue.messages.stream()
+          .takeWhile(next -> next.memory() == 0)
+          .forEach(Delivery::holdBack);
+    }
+    if (assignment.queue.key != null && draining.size() < maxDraining) {
+      draining.add(assignment.queue.key);
+    }
+    makeReady(assignment.queue);
+  }
+}
