@@ -24,7 +24,7 @@ public class Console {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final String OTHER_TOPICS = SqlResources.read("sql/console/other-topics.sql");
+  private static final String OTHER_TOPICS = SqlResources.read("sql/commands/shared/other-topics.sql");
 
   /** Matches a statement that is about one consumer, as opposed to all consumers of the topic. */
   private static final Pattern FOR_CONSUMER =

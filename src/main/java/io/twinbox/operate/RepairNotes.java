@@ -53,7 +53,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         skipped
             && !changed
             && !jdbc.queryForObject(
-                SqlResources.read("sql/repair/found.sql"), parameters, Boolean.class);
+                SqlResources.read("sql/commands/shared/found.sql"), parameters, Boolean.class);
     return new RepairNotes(notes, skipped, missed);
   }
 
@@ -110,7 +110,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
       if (GROUP.matcher(id).matches()) {
         String why =
             jdbc.queryForObject(
-                SqlResources.read("sql/repair/skipped-group.sql"),
+                SqlResources.read("sql/commands/shared/skipped-group.sql"),
                 parameters.addValue("ids", id),
                 String.class);
         lines.add("Skipped %s: %s.".formatted(id, why));

@@ -87,7 +87,7 @@ public final class Tally implements AutoCloseable {
   }
 
   public static String statement(String name) {
-    return SqlResources.read("sql/preview/" + name + ".sql");
+    return SqlResources.read("sql/commands/preview/" + name + ".sql");
   }
 
   @Override

@@ -1,4 +1,4 @@
--- Creates the extra functions that tests need in a throwaway database. Runs after sql/test/functions.sql.
+-- Creates the extra functions that tests need in a throwaway database. Runs after sql/commands/test/functions.sql.
 
 -- Returns all rows of a table, because in a throwaway database only business-tables.sql and the test have written rows.
 CREATE OR REPLACE FUNCTION pg_temp.written_rows(name text)

@@ -28,7 +28,7 @@ public record RecordedName(String kind, String name, String topic, String source
 
   private static List<RecordedName> in(DataSource database) {
     return JdbcClient.create(database)
-        .sql(SqlResources.read("sql/select/names.sql"))
+        .sql(SqlResources.read("sql/commands/shared/names.sql"))
         .query(RecordedName.class)
         .list();
   }

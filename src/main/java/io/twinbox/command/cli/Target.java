@@ -84,7 +84,7 @@ public record Target(String operation, Side side, String name) {
     try {
       return !name.isEmpty()
           && !JdbcClient.create(database)
-              .sql(SqlResources.read("sql/repair/has-run.sql"))
+              .sql(SqlResources.read("sql/commands/shared/has-run.sql"))
               .params(Map.of("side", side.name(), "name", name, "operation", operation))
               .query(Boolean.class)
               .single();

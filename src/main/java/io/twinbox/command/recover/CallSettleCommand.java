@@ -240,6 +240,6 @@ public final class CallSettleCommand implements Callable<Integer> {
   }
 
   private static String statement(String name) {
-    return SqlResources.read("sql/settle/" + name + ".sql");
+    return SqlResources.read("sql/commands/settle/" + name + ".sql");
   }
 }

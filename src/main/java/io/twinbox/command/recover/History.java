@@ -138,6 +138,6 @@ final class History {
   }
 
   static String statement(String name) {
-    return SqlResources.read("sql/history/" + name + ".sql");
+    return SqlResources.read("sql/commands/history/" + name + ".sql");
   }
 }

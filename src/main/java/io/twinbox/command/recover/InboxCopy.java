@@ -83,7 +83,7 @@ public final class InboxCopy {
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
     List<String> pause =
-        inbox.queryForList(SqlResources.read("sql/history/pause.sql"), parameters, String.class);
+        inbox.queryForList(SqlResources.read("sql/commands/history/pause.sql"), parameters, String.class);
     isPaused = !pause.isEmpty();
     if (isPaused && pause.get(0) != null) {
       throw new IllegalStateException(
@@ -92,7 +92,7 @@ public final class InboxCopy {
     }
     Boolean running =
         inbox.queryForObject(
-            SqlResources.read("sql/restore/consumer-is-running.sql"), parameters, Boolean.class);
+            SqlResources.read("sql/commands/restore/consumer-is-running.sql"), parameters, Boolean.class);
     if (!isPaused && Boolean.TRUE.equals(running)) {
       throw new IllegalStateException(
           "consume was running during the last 15 seconds. Pause it with pause --wait, and try again.");
@@ -118,7 +118,7 @@ public final class InboxCopy {
   void warnIfEmpty(Connection outbox, MapSqlParameterSource parameters) {
     if (!Databases.jdbc(outbox)
         .queryForObject(
-            SqlResources.read("sql/restore/has-topic.sql"), parameters, Boolean.class)) {
+            SqlResources.read("sql/commands/restore/has-topic.sql"), parameters, Boolean.class)) {
       spec.commandLine()
           .getErr()
           .printf(

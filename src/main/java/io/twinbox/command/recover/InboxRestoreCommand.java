@@ -178,7 +178,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters, LostEvents lost) {
     List<String> activity =
         inbox.queryForList(
-            SqlResources.read("sql/restore/last-activity.sql"), parameters, String.class);
+            SqlResources.read("sql/commands/restore/last-activity.sql"), parameters, String.class);
     if (restored || activity.isEmpty()) {
       return;
     }

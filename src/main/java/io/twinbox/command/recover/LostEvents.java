@@ -107,6 +107,6 @@ final class LostEvents {
   }
 
   static String statement(String name) {
-    return SqlResources.read("sql/restore/" + name + ".sql");
+    return SqlResources.read("sql/commands/restore/" + name + ".sql");
   }
 }

@@ -104,7 +104,7 @@ final class RestoredDatabase implements AutoCloseable {
     while (true) {
       List<String> unaware =
           jdbc.queryForList(
-              SqlResources.read("sql/restore/unaware-processes.sql"),
+              SqlResources.read("sql/commands/restore/unaware-processes.sql"),
               new MapSqlParameterSource().addValue("consumer", consumer, Types.VARCHAR),
               String.class);
       if (unaware.isEmpty()) {

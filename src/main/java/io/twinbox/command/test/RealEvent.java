@@ -35,7 +35,7 @@ public final class RealEvent {
     List<Map<String, Object>> found =
         new NamedParameterJdbcTemplate(database)
             .queryForList(
-                SqlResources.read("sql/test/event.sql"),
+                SqlResources.read("sql/commands/test/event.sql"),
                 SqlOperations.settings(settings).addValue("id", id));
     if (found.isEmpty()) {
       throw new IllegalArgumentException(

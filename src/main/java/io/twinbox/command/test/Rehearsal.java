@@ -21,10 +21,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
  */
 public final class Rehearsal {
 
-  private static final String LAST_EVENTS = SqlResources.read("sql/test/last-events.sql");
-  private static final String DEAD_LETTERS = SqlResources.read("sql/test/dead-letters.sql");
-  private static final String DELETED_ROWS = SqlResources.read("sql/test/deleted-rows.sql");
-  private static final String EFFECT = SqlResources.read("sql/test/effect.sql");
+  private static final String LAST_EVENTS = SqlResources.read("sql/commands/test/last-events.sql");
+  private static final String DEAD_LETTERS = SqlResources.read("sql/commands/test/dead-letters.sql");
+  private static final String DELETED_ROWS = SqlResources.read("sql/commands/test/deleted-rows.sql");
+  private static final String EFFECT = SqlResources.read("sql/commands/test/effect.sql");
 
   private static final int MAX_DEAD_LETTERS = 1_000;
   private static final int MAX_EXAMPLES = 3;
@@ -70,7 +70,7 @@ public final class Rehearsal {
         HandlerRunner deployed = new HandlerRunner(todaysFolder, settings, database);
         HandlerRunner edited =
             new HandlerRunner(editedFolder, TopicSettings.read(editedFolder, Map.of()), database)) {
-      database.execute(SqlResources.read("sql/test/functions.sql"));
+      database.execute(SqlResources.read("sql/commands/test/functions.sql"));
       database.execute("SET LOCAL twinbox.rehearsal = '/rehearsal'");
       List<Map<String, Object>> events =
           database.jdbc.queryForList(

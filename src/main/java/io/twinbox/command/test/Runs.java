@@ -35,7 +35,7 @@ final class Runs {
   private static final String START = statement("start-run");
   private static final String QUEUE = statement("queue-events");
   private static final String ADVANCE = statement("advance-watermark");
-  private static final String SET_TIME = SqlResources.read("sql/test/set-run-time.sql");
+  private static final String SET_TIME = SqlResources.read("sql/commands/test/set-run-time.sql");
   private static final String REJECTS =
       "SELECT concat_ws(': ', event_key, reason) FROM produce_reject ORDER BY 1";
 

@@ -35,7 +35,7 @@ final class Sandbox implements AutoCloseable {
     target.setAutoCommit(false);
     connection = new SingleConnectionDataSource(target, true);
     jdbc = new NamedParameterJdbcTemplate(connection);
-    execute(SqlResources.read("sql/test/never-commit.sql"));
+    execute(SqlResources.read("sql/commands/test/never-commit.sql"));
     strings("SELECT set_config('lock_timeout', :timeout, true)", Map.of("timeout", lockTimeout));
   }
 

@@ -21,7 +21,7 @@ final class SavepointTransactions extends GuardedTransactionManager {
     end =
         String.join(
             ";",
-            SqlResources.read("sql/test/end-message.sql"),
+            SqlResources.read("sql/commands/test/end-message.sql"),
             value(SqlResources.read("sql/consume/reset-session.sql")),
             value("SELECT format('SET LOCAL lock_timeout = %L', current_setting('lock_timeout'))"),
             "RELEASE twinbox_message");

@@ -24,7 +24,7 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
   @Override
   public void prepare(Connection session) {
     JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(session, true));
-    jdbc.execute(SqlResources.read("sql/test/create-schema.sql"));
+    jdbc.execute(SqlResources.read("sql/commands/test/create-schema.sql"));
     migrations().forEach(jdbc::execute);
     createFunctions(jdbc);
     Folders.tables(topicDir).forEach(file -> run(file, jdbc));
@@ -42,8 +42,8 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
 
   /** Creates the SQL helper functions that tests use. Twinbox's tables must already exist. */
   public static void createFunctions(JdbcOperations session) {
-    session.execute(SqlResources.read("sql/test/functions.sql"));
-    session.execute(SqlResources.read("sql/test/comparable.sql"));
+    session.execute(SqlResources.read("sql/commands/test/functions.sql"));
+    session.execute(SqlResources.read("sql/commands/test/comparable.sql"));
   }
 
   private static void run(Path file, JdbcOperations database) {

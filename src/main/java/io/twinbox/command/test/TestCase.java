@@ -30,9 +30,9 @@ import org.springframework.dao.DataAccessException;
 /** One YAML test, which sends events through an outbox to the handler and checks the result. */
 final class TestCase {
 
-  private static final String PUT_EVENT = SqlResources.read("sql/test/put-event.sql");
-  private static final String CHECK_ROW = SqlResources.read("sql/test/check-row.sql");
-  private static final String TAKE_EVENTS = SqlResources.read("sql/test/take-events.sql");
+  private static final String PUT_EVENT = SqlResources.read("sql/commands/test/put-event.sql");
+  private static final String CHECK_ROW = SqlResources.read("sql/commands/test/check-row.sql");
+  private static final String TAKE_EVENTS = SqlResources.read("sql/commands/test/take-events.sql");
   private static final String STORED_ROWS =
       "SELECT pg_temp.comparable_row(:table, pg_temp.written_rows(:table))";
 

@@ -1,0 +1,25 @@
+package io.twinbox.command.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.operate.SqlFile;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.springframework.mock.env.MockEnvironment;
+
+class TargetTest {
+
+  @Test
+  void everyBuiltInOperationHasAnExplicitRuleForItsDatabase() {
+    MockEnvironment settings =
+        new MockEnvironment()
+            .withProperty("topic.name", "orders")
+            .withProperty("twinbox.consumer", "ledger");
+
+    assertThat(SqlFile.readAll("operation", settings))
+        .extracting(file -> Target.of(file.name(), Map.of(), null, settings))
+        .as("Add the new operation to Target.of, which would treat it as a user's own")
+        .isNotEmpty()
+        .noneMatch(target -> target.side() == Target.Side.inbox && target.name().isEmpty());
+  }
+}
