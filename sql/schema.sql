@@ -515,8 +515,9 @@ CREATE TABLE twinbox_tick (
 
 -- VIEWS
 
--- The changes that call_decide allows in each state of a call, and the advice for a group and for one message. replay
--- includes replay:error, replay:id and replay:sql. A mixed group gets the advice with the highest caution.
+-- Lists, for each state of a call, the repairs that call_decide allows, the advice for a group of failures, and the next
+-- step for one message. Allowing "replay" also allows replay:error, replay:id and replay:sql. A group with mixed states
+-- gets the advice of the row with the highest "caution".
 CREATE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
 FROM (VALUES
@@ -542,21 +543,21 @@ FROM (VALUES
 ) AS rule (caution, state, kind, allows)
 LEFT JOIN (VALUES
   ('untried', 'inbox-replay, inbox-discard',
-   'They have had no attempt. Their error says what to check. Replay those that should take effect, by their ids, and discard the others.',
+   'These messages have not been attempted. Their error says what to check. Replay those that should be applied, by their ids, and discard the others.',
    'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
   ('refused', 'inbox-replay, call-repeat, inbox-discard',
-   'No call of theirs has taken effect. Fix the cause and replay them. If the service repeats its error for the old idempotency key, use a new one.',
-   'dead letter whose call has had no effect. Run inbox-replay, call-repeat or inbox-discard'),
+   'None of the calls of these messages was made. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
+   'dead letter whose call was not made. Run inbox-replay, call-repeat or inbox-discard'),
   ('carried out', 'inbox-replay, call-answer',
-   'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
-   'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'),
-  ('in flight', NULL, 'Their calls are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
+   'The calls of these messages were made, and their responses are stored. Fix the handler and replay the messages, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
+   'dead letter whose call was made, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the response, call-answer'),
+  ('in flight', NULL, 'The calls of these messages are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
   ('unknown', 'call-answer, call-never-made, inbox-replay',
-   'Their calls may have taken effect. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if it has carried out no request of the call, and will not.',
-   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
+   'The calls of these messages may have been made. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if the service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
   ('unknown once', 'call-answer, call-never-made',
-   'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if it has carried out no request of the call.',
-   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made'),
+   'The calls of these messages may have been made, and are never repeated automatically. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if the service has acted on no request of the call.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made'),
   ('partly done', 'inbox-replay, call-answer',
    'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer. But if you can fix its error, run inbox-replay, which uses the same keys'),
@@ -564,24 +565,25 @@ LEFT JOIN (VALUES
    'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
   ('settings', 'call-answer, call-never-made, call-same-account',
-   'Their calls may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'The calls of these messages may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
    'dead letter whose call may have been made with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
   ('settings, partly', 'call-answer, call-same-account',
    'A request of each call has succeeded with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
    'a request of its call has succeeded with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
   ('in doubt', 'call-answer',
-   'Their calls may have been made before a restore. call-settle settles them from the service''s records.',
+   'The calls of these messages may have been made before a restore. call-settle settles them from the service''s records.',
    'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
 ) AS advice (kind, repairs, advice, next_step) USING (kind);
 
--- The stored messages that have a key and are not discarded, each with the rule for its call.
+-- The stored messages that have a message key and are not discarded, each with the row of call_rule for the state of its
+-- call.
 CREATE VIEW inbox_call AS
 SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
--- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
+-- OFFSET 0 makes PostgreSQL look up one call at a time, even if its statistics are wrong after a restore.
 CROSS JOIN LATERAL (
   SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
-  -- Passing l itself into this subquery would read its payload.
+  -- Look the stored message up again, because passing the outer row into the subquery would read its payload.
   FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
@@ -590,7 +592,8 @@ CROSS JOIN LATERAL (
 JOIN call_rule AS rule USING (state)
 WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
 
--- Messages whose handler failed too many times, or that came without a key. replay: a consumer will try it again shortly.
+-- The dead letters, such as messages that have failed too often or arrived without a key. The column "replay" is true if a
+-- replay is pending.
 CREATE VIEW inbox_dead AS
 SELECT id, consumer, idempotency_key AS key, last_dead_at AS dead_at, attempts, reason AS last_error, published_at, message_id, replay,
        ordering_key,
@@ -603,7 +606,7 @@ SELECT id, consumer, idempotency_key AS key, last_dead_at AS dead_at, attempts, 
 FROM transactional_inbox_dead_letter AS l
 WHERE discarded_at IS NULL
   AND due_at = 'infinity'
-  -- Another delivery may have taken effect while the dead letter was stored.
+  -- Leave out a dead letter if another delivery of the same message has been applied.
   AND NOT EXISTS (
     SELECT
     FROM transactional_inbox AS i
@@ -614,7 +617,7 @@ WHERE discarded_at IS NULL
 CREATE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Pods of earlier versions count failures here. Nobody removes the row of a message that expired in Pub/Sub.
+-- Pods of earlier versions count failures in transactional_inbox_failure. Ignore old rows, which remain when a message expires in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -681,7 +684,7 @@ CREATE VIEW produce_schedule AS
 SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
 FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
 WHERE schedule <> ''
-  -- A source that was removed is forgotten with its runs.
+  -- Hide a source that has not been seen for two days and has no recorded runs left, because it has been removed.
   AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
 
 CREATE VIEW produce_watermark_status AS
@@ -753,12 +756,12 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The columns below have their names from the first version. Claims are locks now, which no view can show.
+       -- The remaining columns exist for compatibility with the first version. lock_id and locked_at are NULL, because claims are now row locks.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
        CASE WHEN done.message_id IS NOT NULL THEN done.done_at END AS completed_at,
-       -- When an event died is not recorded.
+       -- The time at which an event became dead is not recorded, so dead_at shows when the event was emitted.
        CASE WHEN queue.due_at = 'infinity' THEN event.created_at END AS dead_at,
        CASE WHEN done.discard_reason IS NOT NULL THEN done.done_at END AS discarded_at,
        CAST(NULL AS text) AS discarded_by
@@ -770,7 +773,8 @@ SELECT id, topic_name, source, ordering_key, NULL, 'scheduled', due_at, 0, NULL,
 FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
--- The differences that no later run has covered and found balanced, and that no operator has accepted.
+-- The differences that reconcile has found, unless a later run has found their time range balanced, or an operator has
+-- accepted them.
 CREATE VIEW reconcile_open AS
 SELECT id, consumer, name, checked_at, since
 FROM reconcile_result AS d
@@ -779,8 +783,8 @@ WHERE result = 'different' AND accepted_at IS NULL
                   WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
                     AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
 
--- Events and messages that are failing or dead. name is their topic or consumer. Those of a group have the same kind of
--- error, and the same repairs.
+-- Events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id
+-- have the same kind of error, and the same repairs.
 CREATE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
        part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
@@ -789,19 +793,19 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
              CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
-             -- NULL instead of false, so that other groups keep their ids.
+             -- partly_done is NULL instead of false, so that it does not change the hashed group_id of other failures.
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
              END AS partly_done
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
-      -- The states dead and retrying, written so that PostgreSQL can estimate them.
+      -- Select the states 'dead' and 'retrying' by the table's columns, so that PostgreSQL can estimate the number of rows.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
-        -- As a join, PostgreSQL would expect this to leave one row, and choose plans that take minutes for a large group.
+        -- OFFSET 0 prevents an anti-join, for which PostgreSQL would expect one row, and choose plans that take minutes for a large group.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
-      -- When Pub/Sub rejected an event is not recorded.
+      -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
@@ -810,7 +814,8 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       JOIN pubsub_outbox AS o USING (seq)
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;
 
--- Has a row while the database is held: consume and dispatch begin nothing, because they could repeat or skip events.
+-- Has a row while the database is on hold. During a hold, consume and dispatch start no work, because they could repeat or
+-- skip events.
 CREATE VIEW twinbox_hold AS
 SELECT held_at, active_at AS backup, cause, released,
        CASE cause
@@ -824,8 +829,8 @@ SELECT held_at, active_at AS backup, cause, released,
 FROM twinbox_database
 WHERE held_at IS NOT NULL;
 
--- Each pause, with how many processes have confirmed it, and those that have not. One that has been silent for a minute
--- counts as ended.
+-- Lists each pause, with the number of processes that have confirmed it, and the names of those that have not. A process
+-- without a heartbeat for a minute counts as stopped.
 CREATE VIEW twinbox_pause_status AS
 SELECT part, name, paused_at, who, reason,
        (SELECT count(*) FROM twinbox_process AS r WHERE r.confirmed = p.id AND seen_at > now() - interval '1 minute') AS confirmed,
@@ -845,23 +850,25 @@ FROM twinbox_pause AS p;
 -- FUNCTIONS
 
 -- call_answer(id bigint, answer text, reason text) RETURNS bigint
---   Applies a stored message with the response that its call had, as an operator has found it at the service.
+--   Stores the response that an operator has found at the external service, so that the stored message is applied without
+--   another call.
 --   Defined in V7, V9, V42.
 
 -- call_answer_all(ids bigint[], answer text, reason text) RETURNS bigint
---   Applies stored messages with one response for all, which replaces a stored one. Only for calls at most once: a payment
---   needs its own response.
+--   Gives the calls of several stored messages the same response, replacing any stored one, and retries the messages. Only
+--   calls with repeat-call=0s qualify, because other calls, such as payments, each need their own response.
 --   Defined in V34, V38, V42.
 
 -- call_begin(its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval) RETURNS TABLE(call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
---   Records that an attempt to make a message's call begins, and returns what is known of earlier ones. No row if there is
---   nothing to call: the message has taken effect or is discarded, is a fresh duplicate of one that is tried again, or has
---   to wait for an earlier one of its ordering key.
+--   Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no
+--   row if the message is applied or discarded, duplicates a stored message that will be retried, or is held back by its
+--   ordering key.
 --   Defined in V15, V34.
 
 -- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
---   Makes a change to the calls of those stored messages for which call_rule allows it, has the messages tried again, and
---   returns their number. responses has one for each id: the new response or, for resend, a part of the stored one.
+--   Makes a repair, named by change, to the calls of stored messages where call_rule allows it. Retries those messages and
+--   returns their number. responses has an entry for each id: the new response or, for "resend", a text that the stored
+--   response must contain.
 --   Defined in V42, V50.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
@@ -870,62 +877,67 @@ FROM twinbox_pause AS p;
 --   Defined in V41, V50, V55.
 
 -- call_doubt_advice(its_consumer text) RETURNS text
---   Says which of the service's records the command call-settle needs.
---   Defined in V41, V43, V50.
+--   Returns the advice that tells an operator which calls to export from the external service for the command call-settle.
+--   Defined in V41, V43, V50, V56.
 
 -- call_doubt_reason(doubt text) RETURNS text
---   The error of a message whose call is in doubt, or NULL if it is not.
+--   Returns the error to store with a message whose call is in doubt, or NULL for any other call. Do not reword these
+--   errors, because replays select messages by them (see ErrorProtocolTest).
 --   Defined in V41.
 
 -- call_doubt_start(its_consumer text) RETURNS timestamptz
---   The earliest time at which a call of the consumer may have been made that is in doubt, or is about to be.
+--   Returns the earliest time at which any of a consumer's calls in doubt may have been made, allowing for messages that
+--   have yet to arrive.
 --   Defined in V43.
 
 -- call_files_changed(its_consumer text, its_key text, its_files text) RETURNS boolean
---   Follows call_begin in its transaction. Records the attempt's files, unless an earlier one is open, and returns whether
---   that had others.
+--   Returns whether a call's templates, further routes or jars have changed since an earlier attempt with an unknown
+--   outcome. If there is no such attempt, records their hash. Call this function after call_begin, in the same transaction.
 --   Defined in V35.
 
 -- call_forget_lookups() RETURNS trigger
---   If no call may have taken effect, the next one reads the tables as they are then. Otherwise only the version that has
---   kept rows may go on.
+--   A trigger that deletes a call's stored lookup results once the call is known not to have been made, so that the next
+--   attempt reads current data.
 --   Defined in V19, V26.
 
 -- call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz) RETURNS boolean
---   Whether a process may be making a call right now.
+--   Returns whether a process may be making a call right now. An attempt that has not ended counts for ten minutes.
 --   Defined in V15.
 
 -- call_prevent(its_consumer text, its_key text) RETURNS boolean
---   A step of inbox_discard and twinbox_erase. Keeps a message's call from beginning until the transaction ends. Returns
---   false if it is in flight already.
+--   Keeps a message's call from beginning until the transaction ends, so that the message can be discarded or erased.
+--   Returns false if the call is already in flight.
 --   Defined in V15.
 
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
---   Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
---   whose outcome is unknown. Skips calls of which a request has succeeded.
+--   Repeats the refused calls of stored messages with a new idempotency key. With never_made, repeats calls with an unknown
+--   outcome instead. Skips a call if one of its requests has succeeded.
 --   Defined in V7, V9, V38, V41, V42.
 
 -- call_settings_advice(its_consumer text) RETURNS text
---   Asks for the export of each account if the consumer's settings have changed since its first call in doubt, or is NULL.
+--   Returns the advice to export the calls of both the old and the new account, if the consumer's settings have changed
+--   since its first call in doubt. Returns NULL if they have not.
 --   Defined in V50.
 
 -- call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean) RETURNS boolean
---   Follows call_begin in its transaction. Returns whether an earlier attempt that is still open may have had other
---   settings, and otherwise records those of this attempt. is_repeatable says that nothing else keeps the call from being
---   repeated.
+--   Returns whether an earlier attempt with an unknown outcome may have used other settings, and if not, records the current
+--   settings. Call this function after call_begin, in the same transaction. is_repeatable means that nothing else forbids
+--   repeating the call.
 --   Defined in V50.
 
 -- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
---   Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
---   keeps its key, and a waiver that it has.
+--   Settles calls in doubt as not made, and retries their messages. Each call is then made with its old idempotency key,
+--   unless waive is true or the call was already waived.
 --   Defined in V41, V42.
 
 -- call_start_over(ids bigint[], reason text) RETURNS bigint
---   As call_repeat with never_made, but also repeats the requests that have succeeded.
+--   Repeats calls with an unknown outcome from their first request, with a new idempotency key, even if some requests have
+--   succeeded.
 --   Defined in V38, V42.
 
 -- call_state(l transactional_inbox_dead_letter, c transactional_inbox_call) RETURNS text
---   What is known of a stored message's call: a state in call_rule. inbox_message shows the part before the first comma.
+--   Returns the state of a stored message's call, as listed in the view call_rule. The view inbox_message shows only the
+--   part before the first comma.
 --   Defined in V42, V50.
 
 -- inbox_analyze() RETURNS void
@@ -933,8 +945,8 @@ FROM twinbox_pause AS p;
 --   Defined in V16.
 
 -- inbox_assign_key(id bigint, key text, reason text) RETURNS bigint
---   Gives a dead letter that came without a key the key of its event, so that it can be replayed. Call it again to correct
---   the key. Skips keys that have taken effect.
+--   Assigns a message key to a dead letter that arrived without one, so that it can be replayed. A second call corrects the
+--   key. Does nothing if the key is already in the inbox.
 -- inbox_assign_key(id bigint, key text, reason text, who text) RETURNS bigint
 --   Defined in V4, V5.
 
@@ -942,93 +954,95 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- inbox_discard(ids bigint[], reason text) RETURNS bigint
---   Discards dead letters and other stored messages. They never take effect, and no longer hold back later ones of their
---   ordering key. Skips those whose call is in flight.
+--   Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key.
+--   Skips a message whose call is in flight.
 --   Defined in V4, V6, V15.
 
 -- inbox_discard_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
 
 -- inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean) RETURNS bigint
---   Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event.
---   are_fresh: they are from Pub/Sub, not from an outbox.
+--   Makes dead letters of stored messages that could be applied twice, because a restored outbox may emit their event again
+--   under another id. are_fresh means that the messages came from Pub/Sub, rather than being copied from an outbox.
 --   Defined in V41.
 
 -- inbox_doubt_ends(since timestamptz, attributes json) RETURNS timestamptz
---   The last due time at which a message that has been in doubt since the given time still puts its follow-up events in
---   doubt.
+--   Returns when the doubt ends in a chain of events after a restore. A message that falls due later no longer puts its
+--   follow-up events in doubt.
 --   Defined in V50.
 
 -- inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz) RETURNS timestamptz
---   The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
---   outbox_doubt. Returns the earliest time at which it may have had an effect, or NULL if it is not in doubt.
+--   Returns the earliest time at which a message in doubt may have been handled, or NULL if it is not in doubt. A message is
+--   in doubt if its event was emitted before the end of a restore, or has the attribute outbox_doubt.
 --   Defined in V41.
 
 -- inbox_doubt_until(its_consumer text) RETURNS timestamptz
---   Events from before this time are in doubt. NULL if there was no restore, or the consumer began long after it.
+--   Returns the time before which a consumer's events are in doubt, or NULL if there was no restore or the consumer first
+--   started long after it.
 --   Defined in V41, V47.
 
 -- inbox_erase_discarded(its_consumer text, retention interval) RETURNS bigint
---   Erases a batch of messages that were discarded longer ago than the retention.
+--   Erases a batch of discarded messages whose retention period is over.
 --   Defined in V10.
 
 -- inbox_erase_message(its_consumer text, its_key text) RETURNS void
---   A step of twinbox_erase.
+--   Erases one consumer's copy of a message for twinbox_erase, and keeps later deliveries from being applied.
 --   Defined in V10.
 
 -- inbox_event_id(attributes json) RETURNS uuid
---   The id of a stored message's event in the outbox, or NULL.
+--   Returns the event id in a stored message's attribute outbox_id, or NULL if there is none.
 --   Defined in V20, V28.
 
 -- inbox_find(topic text, source text, its_consumer text, ids text) RETURNS TABLE(id bigint, name text)
---   The same with the consumer's recorded key, as 0.5.0 calls it.
+--   Calls inbox_find with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
 -- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
---   A consumer's stored messages for a list of ids and groups of failures. The id of a stored message may be of any
---   consumer. name is the id or, if there is none, what was given.
+--   Finds a consumer's stored messages for a list of ids and groups of failures. A stored message's own id also finds a
+--   message of another consumer. The column "name" has the id that was found, or the list entry if nothing was found.
 --   Defined in V20, V28.
 
 -- inbox_has_applied(its_consumer text, before timestamptz) RETURNS boolean
---   Whether a consumer had applied a message by this time. The key of an erased event does not count: it may never have
---   arrived.
+--   Returns whether a consumer had applied any message before the given time. Discarded and erased messages do not count,
+--   although their keys are in the inbox: an erased message may never have arrived.
 --   Defined in V41.
 
 -- inbox_has_random_id(attributes json) RETURNS boolean
---   Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
+--   Returns whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
 --   Defined in V41.
 
 -- inbox_is_postponed(due_at timestamptz) RETURNS boolean
---   Whether a stored message is due later than any retry would be, Retry-After included.
+--   Returns whether a stored message is due later than any retry would be, Retry-After included.
 --   Defined in V23.
 
 -- inbox_key_is_free(its_consumer text, its_key text) RETURNS boolean
---   Whether no message with this key has taken effect. Waits for one that is being handled, and holds the key until the
---   transaction ends.
+--   Returns whether a message key is absent from the inbox, and reserves the key until the transaction ends. Waits for any
+--   transaction that is applying a message with the key.
 --   Defined in V2.
 
 -- inbox_key_parts(its_consumer text) RETURNS text
---   The recorded twinbox.consume.key of a consumer or, if that is not certain, the default.
+--   Returns a consumer's recorded setting twinbox.consume.key, or the default if none or several are recorded.
 --   Defined in V28.
 
 -- inbox_knows(its_consumer text, its_key text) RETURNS boolean
---   Whether a consumer has received a message.
+--   Returns whether a consumer has received a message.
 --   Defined in V10, V30.
 
 -- inbox_message_key(parts text, payload bytea, attributes json, message_id text) RETURNS text
---   The idempotency key of a message, or NULL if it has none. parts is twinbox.consume.key without spaces.
+--   Computes a message's message key, or returns NULL if it has none. The parameter "parts" is the setting
+--   twinbox.consume.key without spaces.
 --   Defined in V13.
 
 -- inbox_messages_of(its_consumer text, key_parts text, events uuid[]) RETURNS TABLE(event uuid, key text, stored bigint)
---   The keys and stored messages of events for one consumer, as far as they are known.
+--   Returns each event's message key and stored message for one consumer, with NULL for whatever is unknown.
 --   Defined in V28.
 
 -- inbox_next_attempt(failures integer) RETURNS timestamptz
---   When to try a message again that has failed this often: after a random pause that is four times as long each time, up to
---   5 minutes. 10 attempts take about 20 minutes.
+--   Returns when to retry a message after the given number of failures. The backoff has jitter, and grows fourfold each time
+--   up to 5 minutes, so 10 attempts take about 20 minutes.
 --   Defined in V6.
 
 -- inbox_next_step(state text, call_state text, replay boolean, key text) RETURNS text
---   Says what happens next to a row of inbox_message, or what an operator can do.
---   Defined in V37, V42.
+--   Returns a text that tells an operator what happens next to a stored message, or how to repair it.
+--   Defined in V37, V42, V56.
 
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
@@ -1037,16 +1051,19 @@ FROM twinbox_pause AS p;
 --   Defined in V36.
 
 -- inbox_pass_on_doubt() RETURNS trigger
---   Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
---   and its row is deleted just before its handler runs. The doubt stops at a message that fell due after inbox_doubt_ends.
+--   A trigger that passes a message's doubt on to its follow-up events, unless the message fell due after inbox_doubt_ends.
+--   A message in doubt is always stored, and its row is deleted just before its handler runs. The trigger then sets
+--   twinbox.doubt for pubsub_outbox_enqueue.
 --   Defined in V41, V50.
 
 -- inbox_read_old_error() RETURNS trigger
---   Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
+--   A trigger that derives waited_at, final_error and partly_done from a stored error's text, because pods of 0.6.0 and
+--   earlier do not set these columns. Do not reword the phrases (see ErrorProtocolTest).
 --   Defined in V38.
 
 -- inbox_remove_content(ids bigint[]) RETURNS bigint
---   A step of twinbox_erase and inbox_erase_discarded.
+--   Removes the payloads, attributes, ordering keys, responses and errors of stored messages, and returns the number of
+--   messages.
 --   Defined in V10.
 
 -- inbox_replay(consumer text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 10000, who text DEFAULT NULL::text) RETURNS TABLE(requested bigint, more boolean)
@@ -1058,47 +1075,52 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- inbox_replay_kind(error_like text, has_ids boolean) RETURNS text
---   The change in call_rule that a replay stands for. A filter names a doubt only if it quotes what a restore has written.
+--   Returns the kind of a replay, as call_rule names it. A replay whose filter quotes an error that a restore has stored is
+--   "replay:error", and may release messages in doubt. Do not reword the phrases (see ErrorProtocolTest).
 --   Defined in V42.
 
 -- inbox_restore(its_consumer text, events jsonb, reason text) RETURNS bigint
---   Stores events that the consumer has neither applied nor stored, as the command inbox-restore reads them from the outbox.
+--   Saves events from the outbox as stored messages of a consumer, except those that the consumer has already applied or
+--   stored.
 --   Defined in V11, V24.
 
 -- inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text) RETURNS bigint
---   Makes dead letters with an unknown outcome of all stored messages that have no response: their calls may have been made
---   after the backup.
+--   Makes dead letters of all stored messages without a response, because their calls may have been made after the backup.
+--   Only earlier versions of Twinbox use this function instead of call_doubt.
 --   Defined in V11.
 
 -- inbox_spell(topic text, source text, its_consumer text, key_parts text, names text[]) RETURNS text[]
---   Adds the prefix to those ids of stored messages that would be ambiguous without it.
+--   Adds the prefix "stored:" to each id of a stored message that could be mistaken for a message key or an event key.
 --   Defined in V28.
 
 -- inbox_store_history(its_consumer text, events jsonb, reason text) RETURNS bigint
---   Does what inbox_restore does, then sets or removes the waiver of each event's call. An event without a message_id is not
---   published yet, and is not stored. Leaves alone messages that came from Pub/Sub or have had an attempt.
+--   Stores a topic's past events for a consumer, and records for each whether its call is waived. An event without a
+--   message_id is not published yet, so it is not stored. Messages that came from Pub/Sub or have been attempted stay
+--   unchanged.
 --   Defined in V24, V30.
 
 -- inbox_take(its_consumer text, max_attempts integer, most integer) RETURNS SETOF transactional_inbox_dead_letter
---   Takes stored messages that are due, or that an operator wants replayed, and returns them with those that wait behind
---   them (due_at is NULL). The attempt is counted first, and no lock is held during it: a message that ends its process is
---   tried again a minute or two later, and is a dead letter after the last attempt.
+--   Claims stored messages that are due or replayed, and returns them with the messages that they hold back (due_at is
+--   NULL). The attempt is counted in advance and holds no lock, so a message that crashes its process is retried a minute or
+--   two later, and finally becomes a dead letter.
 --   Defined in V6.
 
 -- inbox_time(attributes json, name text) RETURNS timestamptz
---   The time in an attribute of a stored message, or NULL. One that cannot be read counts as long ago.
+--   Returns the timestamp in a stored message's attribute, or NULL if the attribute is missing. An invalid timestamp counts
+--   as 1970.
 --   Defined in V41.
 
 -- inbox_wake_next() RETURNS trigger
---   Makes the next message of an ordering key due when the one before it has taken effect or is discarded.
+--   A trigger that makes the next message of an ordering key due when the previous message has been applied or discarded.
 --   Defined in V6.
 
 -- outbox_add_doubt(attributes jsonb, created_at timestamptz) RETURNS jsonb
---   An event's attributes, with outbox_doubt if it was emitted between a backup and the end of its restore.
+--   Returns an event's attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its
+--   restore.
 --   Defined in V43.
 
 -- outbox_attributes(attributes jsonb) RETURNS jsonb
---   The attributes that are sent: those that are not NULL.
+--   Returns the attributes to publish, which leaves out those whose value is null.
 --   Defined in V5, V10.
 
 -- outbox_cancel(topic text, event_key text, source text DEFAULT 'service'::text) RETURNS boolean
@@ -1107,18 +1129,19 @@ FROM twinbox_pause AS p;
 --   Defined in V54.
 
 -- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
---   For an event that is known already. If its payload has changed, that is reported but not sent.
---   Defined in V47, V54.
+--   Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new
+--   payload is not published.
+--   Defined in V47, V54, V56.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
---   Counts the events of a topic that are scheduled, queued or dead.
+--   Counts the events of a topic that are scheduled, waiting to be published, or dead.
 --   Defined in V49.
 
 -- outbox_dead(topic text DEFAULT NULL::text, error_like text DEFAULT NULL::text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100) RETURNS TABLE(id uuid, topic_name text, ordering_key text, blocked bigint, dead_at timestamptz, attempts integer, last_error text, created_at timestamptz, payload_bytes integer, attributes jsonb)
 --   Defined in V5.
 
 -- outbox_discard(ids uuid[], reason text) RETURNS bigint
---   Discards events that are dead, due, waiting or scheduled. They are never published, even if they are read or put again.
+--   Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.
 -- outbox_discard(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 1000, who text DEFAULT NULL::text) RETURNS TABLE(discarded bigint, more boolean)
 --   Defined in V4, V5, V47.
 
@@ -1126,58 +1149,64 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- outbox_doubt(since timestamptz) RETURNS jsonb
---   The attribute of an event that may have been sent before, at this time or later. None for NULL.
+--   Builds the attribute outbox_doubt, which says that an event may already have been published at the given time or later.
+--   Returns {} for NULL.
 --   Defined in V41.
 
 -- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
---   The first step of discarding or erasing events. It waits for a dispatcher that is moving one of them into the outbox.
+--   Deletes scheduled events, records them as discarded, and returns their ids. Waits for any dispatcher that is moving one
+--   into the outbox.
 --   Defined in V47, V54.
 
 -- outbox_erase_event(event uuid) RETURNS void
---   A step of twinbox_erase.
+--   Erases an event's content from the outbox for twinbox_erase, and keeps its id so that the event cannot be emitted again.
 --   Defined in V10, V47, V54.
 
 -- outbox_event_id(topic text, source text, event_key text) RETURNS uuid
---   The id of an event that has a key of its own. The same event has the same id, whenever and wherever it is read.
+--   Computes an event's id from its topic, source and event key, so that the same event always gets the same id.
 --   Defined in V1.
 
 -- outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean) RETURNS TABLE(key text, event uuid)
---   The events that have these keys for a consumer with its own twinbox.consume.key: erased ones and, with read_payloads,
---   those that one scan of the topic finds.
+--   Finds the events that have the given message keys, for a consumer that sets twinbox.consume.key. Looks among the erased
+--   events and, if read_payloads is true, also scans the topic's payloads.
 --   Defined in V28, V47.
 
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
---   The events for a list of ids, event keys and groups of failures. name is the id or, if there is none, what was given.
+--   Finds the events for a list of ids, event keys and groups of failures. The column "name" has the id that was found, or
+--   the list entry if nothing was found.
 --   Defined in V20, V28.
 
 -- outbox_id_of(topic text, source text, given text) RETURNS uuid
---   The id of an event, given that id or its event_key. NULL for a key that the outbox does not know.
+--   Returns an event's id, given either the id or the event key. Returns NULL for an event key that the outbox does not
+--   know.
 --   Defined in V20.
 
 -- outbox_is_postponed(due_at timestamptz) RETURNS boolean
---   Whether an event is due later than any retry would be.
+--   Returns whether an event is due later than any retry would be.
 --   Defined in V23.
 
 -- outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint) RETURNS SETOF uuid
---   The events whose keys have this beginning, in one topic or, for NULL, in all. With whole_word, no letter or digit may
---   follow the beginning. If there are more than max_events and more than 1,000, those with the lowest keys may be left out.
+--   Finds the events whose event keys start with a prefix, in one topic or, if topic is NULL, in all. With whole_word, no
+--   letter or digit may follow the prefix. If more than max_events and more than 1,000 events match, those with the lowest
+--   keys may be left out.
 --   Defined in V54.
 
 -- outbox_message_key(key_parts text, event uuid) RETURNS text
---   The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
+--   Computes the message key that a consumer would give an event. Returns NULL if the event lacks the key, or its payload
+--   has been deleted.
 --   Defined in V28.
 
 -- outbox_move_due(topic text) RETURNS boolean
---   Moves a batch of a topic's scheduled events that are due into the outbox, and returns whether there may be more. It
---   passes over an event that another transaction holds up, and over the later ones of its ordering key.
+--   Moves a batch of a topic's due scheduled events into the outbox, and returns whether there may be more. Skips an event
+--   that another transaction has locked, and the later events of its ordering key.
 --   Defined in V47, V54.
 
 -- outbox_new_id() RETURNS uuid
---   The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
+--   Generates a UUIDv7 as the id of an event without an event key. Ids that grow with time keep index inserts fast.
 --   Defined in V1.
 
 -- outbox_origin(event uuid, OUT topic_name text, OUT source text) RETURNS record
---   The topic and source of an event. NULL if this outbox has never had it.
+--   Returns the topic and source of an event, or NULL if this outbox has never had the event.
 --   Defined in V28, V47.
 
 -- outbox_put(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
@@ -1194,20 +1223,22 @@ FROM twinbox_pause AS p;
 -- outbox_put(topic text, payload jsonb, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 -- outbox_put(topic text, payload text, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 -- outbox_put(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
---   outbox_put for a text payload, which is sent as UTF-8.
+--   Emits an event with a text payload, which is published as UTF-8.
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   Defined in V1, V5, V10, V17, V47, V54.
 
 -- outbox_put_accept_maps() RETURNS void
---   Replaces the forms of outbox_put, once, if an administrator has created the casts of sql/upgrade/outbox-put-maps.sql.
+--   Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an
+--   administrator has run sql/upgrade/outbox-put-maps.sql.
 --   Defined in V10.
 
 -- outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text) RETURNS text
---   Why Pub/Sub would reject an event, or NULL. The limits are those of cloud.google.com/pubsub/quotas.
+--   Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of
+--   cloud.google.com/pubsub/quotas.
 --   Defined in V1, V12.
 
 -- outbox_replay(ids uuid[], reason text) RETURNS bigint
---   Publishes dead events again, and postponed ones now.
+--   Makes dead events, and events that a wrong clock has postponed, due for publishing now.
 -- outbox_replay(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(replayed bigint, more boolean, last_due_at timestamptz)
 --   Defined in V4, V5, V23.
 
@@ -1215,13 +1246,13 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
---   Reports that the key of a cancelled or emitted event was used for a new event. If the call may be a retry or a step of a
---   restore, only a changed payload is reported.
+--   Warns that the event key of a cancelled or emitted event was used for a new event. If the caller may only be retrying,
+--   or repeating work after a restore, warns only if the payload has changed.
 --   Defined in V54.
 
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
---   Publishes events again that were published or discarded, under the same id. Skips cancelled events, and those whose
---   payload retention has deleted.
+--   Publishes published or discarded events again, under the same id. Skips cancelled events, and events whose payload has
+--   been deleted.
 -- outbox_republish(topic text, published_from timestamptz, published_until timestamptz, reason text, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint, next_from timestamptz, last_due_at timestamptz)
 --   Defined in V4, V5, V11, V22, V54.
 
@@ -1229,110 +1260,116 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- outbox_schedule(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload bytea, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Emits an event at due_at, if the caller's transaction commits, and returns its id. Of several calls with the same
 --   event_key, the first counts.
 -- outbox_schedule(topic text, payload bytea, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload json, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload json, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload json, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload jsonb, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload jsonb, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload jsonb, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   The other types that outbox_put takes. These forms call the one above with their caller's rights.
+--   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 --   Defined in V47, V48, V49, V54.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
---   The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
---   That includes one that was scheduled again during the hold, because its first due_at may have been earlier.
+--   Returns the attribute outbox_doubt if a scheduled event may have been emitted between a backup and its restore, and
+--   otherwise {}. An event that was scheduled again while the database was on hold also gets the attribute, because its
+--   original due_at may have been earlier.
 --   Defined in V47.
 
 -- outbox_was_due_in_lost_time(scheduled_at timestamptz, due_at timestamptz, attributes jsonb) RETURNS boolean
---   Whether a scheduled event may have fallen due in the time that a restore has lost.
+--   Returns whether a scheduled event may have fallen due between a backup and its restore.
 --   Defined in V54.
 
 -- produce_accept_changed(ids uuid[], reason text) RETURNS bigint
---   Accepts that the changed payloads of these events were not sent. It sends nothing.
+--   Marks changed rows as accepted by an operator, so that they are no longer reported. Their new payloads are not emitted.
 --   Defined in V33.
 
 -- produce_allow(its_topic text, its_source text, its_events bigint, reason text) RETURNS bigint
---   Lets the next run of a source queue this many new events, even if that exceeds twinbox.produce.max-events.
+--   Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events.
 --   Defined in V47.
 
 -- produce_billed_today(topic text, source text) RETURNS bigint
---   How many bytes the runs of a source may have been billed for since midnight UTC.
+--   Returns how many bytes BigQuery may have billed for the runs of a source since midnight UTC.
 --   Defined in V3.
 
 -- produce_changed_again() RETURNS trigger
---   Keeps a fault from opening and closing by itself while a key's payloads alternate.
+--   A trigger that keeps a changed row from switching between accepted and reported while its event key alternates between
+--   payloads.
 --   Defined in V33.
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Counts the changed rows that nobody has accepted, and names the newest.
---   Defined in V33, V54.
+--   Defined in V33, V54, V56.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
---   Returns the rows of a page, given by column, each with its event's id and, if it is invalid, the reason.
+--   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is
+--   invalid, the reason.
 --   Defined in V37.
 
 -- produce_clear_rejects(topic text, source text, reason text) RETURNS bigint
---   Forgets the rejected rows of a source. The audit trail keeps their keys.
+--   Deletes the rejected rows of a source, and records their keys in the audit trail.
 --   Defined in V4.
 
 -- produce_invalid_json(attributes text) RETURNS text
---   Why a text is not valid JSON for PostgreSQL, or NULL. BigQuery accepts more, an escaped NUL for example, and one such
---   row must not fail its page.
+--   Returns why PostgreSQL cannot store a text as JSON, or NULL if it can. BigQuery accepts more, such as an escaped NUL,
+--   and one invalid row must not fail a whole page of rows.
 --   Defined in V3.
 
 -- produce_known(event uuid) RETURNS TABLE(known_hash bytea)
---   The hash of the payload with which an event was first queued. NULL for a new event.
+--   Returns the hash of the payload with which an event was first emitted, or NULL for a new event.
 --   Defined in V47.
 
 -- produce_recall_names(its_topic text, its_source text, query_hash text) RETURNS void
---   Runs before twinbox_use_names. A topic that has read its source before stays accepted, and a query counts as used by all
---   topics that have read that source.
+--   Records the names that existing watermarks show to be in use, before twinbox_use_names checks for renames. A topic keeps
+--   a source that it has read before, and the query is recorded for every topic that has read the source.
 --   Defined in V27.
 
 -- produce_record_preview(its_id uuid, its_topic text, its_source text, max_bytes bigint, bytes bigint) RETURNS void
---   Records what a query of preview has cost, as far as that is known by now.
+--   Records or updates the bytes that BigQuery has billed for a query of the command preview.
 --   Defined in V47.
 
 -- produce_record_tables(its_topic text, its_source text, its_tables text[]) RETURNS void
---   Records the tables of a query when its produce starts.
+--   Records which BigQuery tables a topic's query reads, when produce starts.
 --   Defined in V39.
 
 -- produce_refuse_copies(its_topic text, its_source text, event_keys text[]) RETURNS boolean
---   Fails if one of these rows was sent under an earlier name of the topic or the source, and otherwise returns NULL.
---   Defined in V40.
+--   Fails if one of the event keys was emitted under an earlier name of the topic or the source, and otherwise returns NULL.
+--   Defined in V40, V56.
 
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
---   Sets where the next run of a source starts. Events that are known already are not published again.
+--   Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted
+--   again.
 --   Defined in V4.
 
 -- produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(name text, has_known_tables boolean)
---   Runs before twinbox_use_names. Returns the topics that have used this query or source, unless they are known to read
---   other tables. If none is left, the topic may use the query.
+--   Returns the topics that may be earlier names of this topic: those that have used its query or source, unless they are
+--   known to read other tables. If there are none, records that the topic may use the query. Call this function before
+--   twinbox_use_names.
 --   Defined in V39.
 
 -- produce_since(beginning timestamptz, watermark timestamptz, lookback interval) RETURNS timestamptz
---   Where a run starts to read. The lookback finds rows that appeared late, but nothing before the beginning.
+--   Returns the time from which a run reads: the watermark minus the lookback, but no earlier than the configured beginning.
 --   Defined in V47.
 
 -- produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
---   Returns the names with which produce would refuse to start. It is for preview, so it undoes what a start records.
+--   Returns the renamed settings that would keep produce from starting. The command preview uses this function, so it rolls
+--   back what the check records.
 --   Defined in V49.
 
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
@@ -1345,35 +1382,35 @@ FROM twinbox_pause AS p;
 --   Defined in V1, V5, V12, V25, V41, V54.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
---   Defined in V22.
+--   Defined in V22, V56.
 
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
---   Closes the open differences of a pair of totals. It corrects nothing.
+--   Marks the open differences of a pair of totals as accepted by an operator. No amount is corrected.
 --   Defined in V40.
 
 -- reconcile_arrival(its_consumer text, key_parts text, event uuid) RETURNS timestamptz
---   When a consumer with a key of its own has applied or last tried an event. NULL if it has not arrived, and -infinity if
---   its key is unknown.
+--   Returns when a consumer that sets twinbox.consume.key applied or last attempted an event. Returns NULL if the event has
+--   not arrived, and -infinity if its message key is unknown.
 --   Defined in V40.
 
 -- reconcile_describe(amounts jsonb) RETURNS text
---   The first totals or examples of a row of reconcile_result, as one line.
+--   Formats the first five totals or example differences of a row of reconcile_result as one line.
 --   Defined in V33, V40.
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
---   Records which pairs a consumer has, and whether they are compared every night.
+--   Records which pairs of totals queries a consumer has, and whether they are compared every night.
 --   Defined in V33.
 
 -- reconcile_first_keys(its_consumer text) RETURNS text[]
---   The first 1,000 keys that a consumer has recorded.
+--   Returns the 1,000 oldest message keys in a consumer's inbox.
 --   Defined in V54.
 
 -- reconcile_has_published(topic text, until timestamptz) RETURNS boolean
---   Whether a topic has published or discarded an event before this time.
+--   Returns whether a topic has published or discarded an event before the given time.
 --   Defined in V54.
 
 -- reconcile_is_quiet() RETURNS boolean
---   Whether nothing in this database is paused, and no event is on its way to any of its consumers.
+--   Returns whether nothing in this database is paused, and no event is on its way to any of its consumers.
 --   Defined in V40.
 
 -- reconcile_record(comparison jsonb) RETURNS void
@@ -1381,89 +1418,95 @@ FROM twinbox_pause AS p;
 --   Defined in V32, V40.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
---   Where each pair stands. verdict is the id of its newest open difference, or else of the last result that balanced.
---   unconfirmed_since is NULL unless a nightly run is expected.
+--   Returns the state of each pair of totals queries. The column "verdict" is the id of the newest open difference, or else
+--   of the last balanced result. unconfirmed_since is NULL unless a nightly run is expected.
 --   Defined in V33, V40.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
---   The events that a consumer has still to apply, as far as this database knows: due, queued, in Pub/Sub or stored. One is
---   stuck if it, or another of its ordering key, is dead or has failed three times.
+--   Returns the events that a consumer has yet to apply, as far as this database knows: due, unpublished, in Pub/Sub or
+--   stored. An event is stuck if it, or another event of its ordering key, is dead or has failed three times.
 --   Defined in V32, V47.
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
---   Allows another value for a name that is recorded.
---   Defined in V18, V27, V49.
+--   Accepts a rename, by recording another allowed value for a setting such as topic.name or twinbox.consumer.
+--   Defined in V18, V27, V49, V56.
 
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
---   Records a repair and returns the number of ids. Every function that repairs something ends with it.
+--   Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
 --   Defined in V20, V36, V50.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
---   Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
---   says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
+--   Records a restore, puts in doubt the events that may have been published since the backup, and returns the time until
+--   which events are in doubt. The parameter "stopped" is set if only an inbox was restored, and is the time when that inbox
+--   was last used.
 --   Defined in V41, V43, V47.
 
 -- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
---   Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
---   heartbeat or lost nothing. The finding operator holds it in any case. Returns whether it is held.
+--   Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. finding is
+--   what a reconnected process has noticed ("lost work", "lost heartbeat" or "lost nothing"), or "operator" to force a hold.
 --   Defined in V41.
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
---   A step of twinbox_resolve. How to write each reading of an ambiguous id.
+--   Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.
 --   Defined in V28.
 
 -- twinbox_consumers(topic text, own text, own_key_parts text) RETURNS TABLE(consumer text, key_parts text)
---   The caller's own consumer, and those whose consume or maintain has run for the topic in this database. key_parts is
---   their twinbox.consume.key, or NULL if that is not certain.
+--   Returns the caller's own consumer, and all consumers whose consume or maintain has run for the topic in this database.
+--   key_parts is each consumer's twinbox.consume.key, or NULL if none or several are recorded.
 --   Defined in V20.
 
 -- twinbox_copies(its_consumer text, new_topic text) RETURNS SETOF uuid
---   The events from BigQuery that a topic has with the same payload as another topic of the consumer, and that the consumer
---   would take for new ones.
+--   Returns the events that a consumer would apply a second time after a topic is renamed: events from BigQuery in the new
+--   topic that have the same payload as an event in another of the consumer's topics.
 --   Defined in V27.
 
 -- twinbox_end_hold(began timestamptz, its_consumer text, reason text) RETURNS bigint
---   Ends the hold that began at this time, for all or for one consumer. The last of those that ran at the backup or later
---   ends it for all.
+--   Ends the hold that began at the given time, for one consumer or, if its_consumer is NULL, for the whole database. The
+--   whole hold also ends once every consumer that has run since the backup is released.
 --   Defined in V41.
 
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
---   The same with the consumer's recorded key, as 0.5.0 calls it.
+--   Calls twinbox_erase with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
 -- twinbox_erase(its_topic text, its_source text, its_consumer text, key_parts text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
---   Their ids stay, so those that have not taken effect never do.
+--   Their ids are kept, so that an erased message is never applied afterwards.
 --   Defined in V10, V15, V29.
 
 -- twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[]) RETURNS record
---   A step of twinbox_erase.
+--   Erases the events and messages that one id names, for twinbox_erase. Returns a result for the operator, and the ids for
+--   the audit trail.
 --   Defined in V29.
 
 -- twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[]) RETURNS TABLE(given text, name text, events uuid[], copies jsonb)
---   A step of twinbox_erase. The events that each id names, and their keys and stored messages for each consumer.
+--   Lists what twinbox_erase has to erase: the events that each id names, and each consumer's message keys and stored
+--   messages for them.
 --   Defined in V29.
 
 -- twinbox_erase_result(its_consumer text, key_parts text, events uuid[], in_outbox boolean, received boolean, keys text[]) RETURNS text
---   A step of twinbox_erase. Says what is gone, and what may be left.
---   Defined in V29.
+--   Returns the text that tells an operator what twinbox_erase has erased, and what may be left.
+--   Defined in V29, V56.
 
 -- twinbox_error_kind(error text) RETURNS bigint
---   A hash of what errors of one cause have in common: the line of the route, the status or host of a call, and the text
---   without ids, numbers and times.
+--   Hashes an error to find its group of failures. The hash covers the route's line, a call's status or host, and the text
+--   without ids, numbers and times. Do not reword the phrases (see ErrorProtocolTest).
 --   Defined in V20, V51, V54.
 
 -- twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text) RETURNS record
---   The event key of an event or a stored message and, if the operation may show attributes, its type.
+--   Returns the event key of an event or a stored message. Also returns its attribute "type", if the operation may show
+--   attributes.
 --   Defined in V54.
 
 -- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
---   Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
+--   Extends the time range in which a restore puts events in doubt, so that it ends now plus a margin, and returns the new
+--   end.
 --   Defined in V43.
 
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
---   Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
+--   Returns whether a consumer (side "inbox") or a topic (side "outbox") has any rows in this database. The tables alone
+--   prove nothing, because every database has them all.
 --   Defined in V38, V47.
 
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
@@ -1471,11 +1514,13 @@ FROM twinbox_pause AS p;
 --   Defined in V36.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
---   Whether a consumer is held, or is about to be, because a dump was restored since the last check.
+--   Returns whether the database is on hold for a consumer, or is about to be because a dump was restored since the last
+--   check.
 --   Defined in V41.
 
 -- twinbox_lock_with_retries(lock_statement text) RETURNS void
---   For migrations. Tries LOCK statements again and again, because services queue up behind one that waits.
+--   Takes locks for a migration in many short attempts, because a LOCK statement that waits blocks the queries of services
+--   behind it.
 --   Defined in V17.
 
 -- twinbox_pause(its_part text, its_name text, why text) RETURNS SETOF twinbox_pause_status
@@ -1483,40 +1528,43 @@ FROM twinbox_pause AS p;
 --   Defined in V36.
 
 -- twinbox_pause_name(part text, name text, topic text, consumer text) RETURNS text
---   Returns the name that an operator means. A misspelled one is an error, because it would pause nothing.
+--   Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would
+--   pause nothing.
 --   Defined in V36, V46.
 
 -- twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint) RETURNS TABLE(state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz, attempts integer, last_failed_at timestamptz, next_attempt_at timestamptz, discarded_at timestamptz, call_state text, idempotency_key text, error text, repairs text, advice text)
---   How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has
---   them.
+--   Returns how far an event has progressed towards one consumer, with advice if it has failed. The event id, the message
+--   key and the id of the stored message may each be NULL.
 --   Defined in V20, V38, V42.
 
 -- twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   A step of twinbox_readings.
+--   Interprets each of an operator's ids as an event id or an event key, for twinbox_readings.
 --   Defined in V28.
 
 -- twinbox_read_as_message(topic text, its_consumer text, key_parts text, ids text[], read_payloads boolean) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   A step of twinbox_readings.
+--   Interprets each of an operator's ids as a message key or the id of a stored message, for twinbox_readings.
 --   Defined in V28.
 
 -- twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
---   What each id names: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). It is ambiguous
---   if these are not the same. A reading can have several rows. If its_consumer is NULL, only events count. read_payloads
---   also finds the events of message keys, by a scan of the topic.
+--   Returns what each of an operator's ids can mean: a stored message (stored:N), a message key (key:K) or an event
+--   (event:K, or its id). An id is ambiguous if it names different things. One meaning can have several rows. If
+--   its_consumer is NULL, only events are searched. With read_payloads, a scan of the topic also finds the events of message
+--   keys.
 --   Defined in V28.
 
 -- twinbox_refuse(message text) RETURNS bigint
---   Fails with this message, which plain SQL cannot do.
+--   Raises an error with the given message, which a plain SQL statement cannot do.
 --   Defined in V38.
 
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
---   The operations that are safe for a failure, the usual one first, and how to choose.
+--   Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
---   The operations that are safe for a failure, given what transactional_inbox_call says about its call.
---   Defined in V20, V26, V38, V42, V51.
+--   Returns the repairs that are safe for a failure, given the flags of its call in transactional_inbox_call.
+--   Defined in V20, V26, V38, V42, V51, V56.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   As twinbox_readings, but fails if an id is ambiguous.
+--   Returns the event or message that each of an operator's ids names, and fails if an id is ambiguous. See
+--   twinbox_readings.
 --   Defined in V28.
 
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
@@ -1524,33 +1572,36 @@ FROM twinbox_pause AS p;
 --   Defined in V36.
 
 -- twinbox_server(OUT server text, OUT timeline text) RETURNS record
---   Identifies the server and its timeline. Each is NULL if a managed service refuses to tell.
+--   Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to
+--   it.
 --   Defined in V41.
 
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
---   A step of twinbox_readings. What ids could mean, with their prefix and without.
+--   Lists the ways to parse each of an operator's ids: as a whole, or as a prefix (stored:, key: or event:) and a value.
 --   Defined in V28.
 
 -- twinbox_split(ids text) RETURNS SETOF text
---   The parts of a list. Only NULL has none, so that a lone comma is not taken for no list, which may mean all.
+--   Splits a list at commas and line breaks. Only NULL gives no rows, so that a lone comma is not mistaken for a missing
+--   filter, which selects everything.
 --   Defined in V20.
 
 -- twinbox_tables() RETURNS text
---   Identifies the database and its tables on this server. A restored dump has others.
+--   Returns the OIDs of the database and its inbox table. Restoring a dump changes them, which reveals the restore.
 --   Defined in V41.
 
 -- twinbox_text(payload bytea) RETURNS text
---   A payload as text or, if it is not UTF-8, in hexadecimal.
+--   Returns a payload as text or, if it is not UTF-8, in hexadecimal.
 --   Defined in V20.
 
 -- twinbox_topics() RETURNS SETOF text
---   The topics that have events, a query or a consumer in this database.
+--   Returns the topics that have events, a query or a consumer in this database.
 --   Defined in V54.
 
 -- twinbox_use_names(settings text[], users text[], names text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
---   Returns the names of a process that differ from the recorded ones. If none does, records those that are new.
+--   Detects renames: returns the settings of a process, such as topic.name, that differ from their recorded values. If none
+--   differs, records the new settings.
 --   Defined in V18.
 
 -- twinbox_uuid(id text) RETURNS uuid
---   The text as a UUID, or NULL if it is none.
+--   Converts a text to a UUID, or returns NULL if the text is not a UUID.
 --   Defined in V20.

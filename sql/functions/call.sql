@@ -1,33 +1,53 @@
--- The call functions. Edit them here, and generate a migration as CONTRIBUTING.md describes. Twinbox runs only the migrations.
--- sql/schema/R__roles.sql sets who may call each function, and its final search path.
+-- The functions that keep track of calls to external services. Edit them here, and generate a migration as CONTRIBUTING.md describes.
+-- Twinbox runs only the migrations. sql/schema/R__roles.sql sets who may call each function, and its final search path.
+--
+-- A message's call has a row in transactional_inbox_call until the message is applied. Read these functions first:
+--   call_begin   records an attempt before its request is sent, so that a crash cannot hide the attempt.
+--   call_state   names what is known about a call. The view call_rule, in views.sql, lists the repairs that each state allows.
+--   call_decide  makes an operator's repair, if call_rule allows it.
+--   call_doubt   blocks the calls that may have been made before a restore.
+--
+-- docs/concepts.md defines the terms. Some names in the tables are older than those terms:
+--   transactional_inbox_dead_letter  has all stored messages. Only those with due_at = 'infinity' are dead letters.
+--   idempotency_key                  is the message key. A repair that needs a new idempotency key appends "/" and key_number.
+--   answer                           is the service's response.
+--   open_calls                       counts the attempts that the service may have acted on.
+--   at_most_once                     marks a call that Twinbox never repeats by itself (twinbox.consume.repeat-call=0s).
 
 -- ==== call_answer
--- Applies a stored message with the response that its call had, as an operator has found it at the service.
+-- Stores the response that an operator has found at the external service, so that the stored message is applied without another call.
 
 CREATE OR REPLACE FUNCTION call_answer(id bigint, answer text, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('answer', ARRAY[id], reason, ARRAY[answer]) $$;
 
 -- ==== call_answer_all
--- Applies stored messages with one response for all, which replaces a stored one. Only for calls at most once: a payment
--- needs its own response.
+-- Gives the calls of several stored messages the same response, replacing any stored one, and retries the messages. Only calls with
+-- repeat-call=0s qualify, because other calls, such as payments, each need their own response.
 
 CREATE OR REPLACE FUNCTION call_answer_all(ids bigint[], answer text, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('share', ids, reason, ARRAY(SELECT answer FROM unnest(ids))) $$;
 
 -- ==== call_begin
--- Records that an attempt to make a message's call begins, and returns what is known of earlier ones. No row if there is
--- nothing to call: the message has taken effect or is discarded, is a fresh duplicate of one that is tried again, or has
--- to wait for an earlier one of its ordering key.
+-- Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no row if the message is
+-- applied or discarded, duplicates a stored message that will be retried, or is held back by its ordering key.
 
--- Pods of 0.5.0 use it too, and take a call at most once for one whose key is forgotten.
+-- Parameters and results of call_begin:
+--   waits_for      the ordering key whose stored messages hold this message back
+--   stored         whether the attempt is for a stored message, rather than a delivery from Pub/Sub
+--   its_route      the hash of call.camel.yaml
+--   one_suffix     whether at most one step of the route sets the header Idempotency-Key
+--   call_key       the idempotency key to send
+--   forgotten      whether the service may have forgotten the key. It is also true for a repeat with repeat-call=0s, which stops pods of 0.5.0.
+--   route_changed  whether an earlier attempt that the service may have acted on used another route
+--   maybe_busy     whether the service may still be processing an earlier attempt
 CREATE OR REPLACE FUNCTION call_begin(
   its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval)
 RETURNS TABLE (call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
--- Whoever holds the call's row is applying or repairing the message. Waiting for that would hold a connection.
+-- If another transaction has locked the call to apply or repair its message, give up soon, because waiting ties up a connection.
 SET lock_timeout TO '500ms'
 AS $$
 DECLARE
@@ -43,12 +63,12 @@ BEGIN
     RETURN;
   END IF;
   began := clock_timestamp();
-  -- Locks the row if it exists.
+  -- Insert the call's row. If the row exists, DO UPDATE ... WHERE false locks it without changing it.
   INSERT INTO transactional_inbox_call (consumer, idempotency_key, route_version, running, at_most_once)
   VALUES (its_consumer, its_key, its_route, ARRAY[began], once)
   ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey DO UPDATE SET answer = NULL WHERE false;
   first := FOUND;
-  -- Whoever had the lock may have applied or discarded the message.
+  -- Check the inbox again, because the transaction that held the call's lock may have applied or discarded the message.
   IF EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = its_key) THEN
     DELETE FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = its_key AND first;
     RETURN;
@@ -57,7 +77,8 @@ BEGIN
     RETURN QUERY SELECT its_key, CAST(NULL AS text), now(), false, false, false, began;
     RETURN;
   END IF;
-  -- This attempt is refused, so it is not counted: if the open one turns out to have had no effect, the next may begin.
+  -- With repeat-call=0s, reject a new attempt while an earlier attempt's outcome is unknown. Do not count the rejected attempt, so that the call
+  -- can still be made if the earlier attempt turns out to have been refused.
   UPDATE transactional_inbox_call
   SET at_most_once = true
   WHERE consumer = its_consumer
@@ -77,7 +98,8 @@ BEGIN
   SET called_at = CASE WHEN open_calls = 0 THEN now() ELSE called_at END,
       route_version = CASE
                         WHEN open_calls = 0 THEN its_route
-                        -- 0.3.0 recorded none. It sent other keys if they had several suffixes, or were not Latin-1.
+                        -- Version 0.3.0 recorded no route version. Treat its route as unchanged, unless it sent different idempotency keys, as
+                        -- it did for several key suffixes and for keys outside Latin-1.
                         WHEN route_version IS NULL AND one_suffix AND its_key ~ '^(?! )[ -~\u00A0-\u00FF]*(?<! )$' THEN its_route
                         ELSE coalesce(route_version, '0.3.0')
                       END,
@@ -93,21 +115,21 @@ BEGIN
            known.called_at,
            known.called_at < now() - repeat_call,
            known.route_version <> its_route,
-           -- No service is busy with a request for an hour.
+           -- Assume that the service has finished processing a request after an hour.
            known.open_calls > 1 AND known.called_at > now() - interval '1 hour',
            began;
 END
 $$;
 
 -- ==== call_decide
--- Makes a change to the calls of those stored messages for which call_rule allows it, has the messages tried again, and
--- returns their number. responses has one for each id: the new response or, for resend, a part of the stored one.
+-- Makes a repair, named by change, to the calls of stored messages where call_rule allows it. Retries those messages and returns their number.
+-- responses has an entry for each id: the new response or, for "resend", a text that the stored response must contain.
 
 CREATE OR REPLACE FUNCTION call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL)
 RETURNS bigint
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
--- The statistics may be from a time when the tables were empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
@@ -120,7 +142,8 @@ DECLARE
   one     record;
   changed text[];
 BEGIN
-  -- While these are locked, no call begins, and none is put in doubt. An attempt also locks the call before the message.
+  -- Lock the calls and their messages, so that no call begins or is put in doubt during the repair. Lock the calls first, as an attempt does, to
+  -- avoid a deadlock.
   PERFORM FROM transactional_inbox_dead_letter AS l,
     LATERAL (SELECT FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key FOR UPDATE) AS c
   WHERE id = ANY (ids);
@@ -131,7 +154,8 @@ BEGIN
     JOIN inbox_call AS m USING (id)
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c ON true
     WHERE allows && ARRAY[change, split_part(change, ':', 1)]
-      -- A payment needs its own response. And a response that is not the refusal may be a success.
+      -- Only calls with repeat-call=0s may share a response, because a payment needs its own. Resend a call only if its stored response contains
+      -- the refusal that the operator has quoted, because any other response may be a success.
       AND CASE change WHEN 'share' THEN c.at_most_once WHEN 'resend' THEN strpos(c.answer, nullif(response, '')) > 0 ELSE true END
   LOOP
     IF was_made THEN
@@ -147,13 +171,13 @@ BEGIN
           doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF change = 'same-account' THEN
-      -- The call stays open, so its age and the version of its files still count.
+      -- Accept the new settings, but leave the outcome unknown, so that the call is still not repeated if it is too old or its files have changed.
       UPDATE transactional_inbox_call
       SET settings_version = (SELECT settings_version FROM transactional_inbox_consumer WHERE consumer = one.consumer),
           settings_changed = false
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF one.is_in_doubt THEN
-      -- The call stays open, so it is repeated only while the service knows its key.
+      -- A replay ends the doubt but leaves the outcome unknown, so the call is repeated only while the service remembers its idempotency key.
       UPDATE transactional_inbox_call SET doubt = 'settled' WHERE consumer = one.consumer AND idempotency_key = one.key;
     END IF;
     UPDATE transactional_inbox_dead_letter SET replay = true, call_was_found = call_was_found OR was_made WHERE id = one.id;
@@ -254,7 +278,7 @@ AS $$
 $$;
 
 -- ==== call_doubt_advice
--- Says which of the service's records the command call-settle needs.
+-- Returns the advice that tells an operator which calls to export from the external service for the command call-settle.
 
 CREATE OR REPLACE FUNCTION call_doubt_advice(its_consumer text)
 RETURNS text
@@ -262,17 +286,19 @@ LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  SELECT format('Export the calls that the service has carried out since %s to a CSV file with their idempotency keys and responses.',
+  SELECT format('Export the calls that were made at the service since %s to a CSV file with their idempotency keys and responses.',
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
          || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
-  -- An earlier call proves that the export reaches back far enough. Not every message makes one, so this covers ten.
+  -- Start the export ten applied messages before the first call in doubt. A known call in the export proves that the export reaches back far
+  -- enough, and not every message makes a call.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
                      ORDER BY created_at DESC LIMIT 10) AS earlier ON true
 $$;
 
 -- ==== call_doubt_reason
--- The error of a message whose call is in doubt, or NULL if it is not.
+-- Returns the error to store with a message whose call is in doubt, or NULL for any other call. Do not reword these errors, because replays
+-- select messages by them (see ErrorProtocolTest).
 
 CREATE OR REPLACE FUNCTION call_doubt_reason(doubt text)
 RETURNS text
@@ -285,7 +311,7 @@ RETURN 'Restored. The call ' || CASE doubt
 END;
 
 -- ==== call_doubt_start
--- The earliest time at which a call of the consumer may have been made that is in doubt, or is about to be.
+-- Returns the earliest time at which any of a consumer's calls in doubt may have been made, allowing for messages that have yet to arrive.
 
 CREATE OR REPLACE FUNCTION call_doubt_start(its_consumer text)
 RETURNS timestamptz
@@ -293,7 +319,7 @@ LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  -- An event that another publisher has sent again does not tell when it first came.
+  -- Go back at least to the backup, because an event that another publisher has published again does not show when it first arrived.
   SELECT least(first, (SELECT min(backup) FROM twinbox_restore WHERE doubt_until >= first),
                       (SELECT max(backup) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days' AND first IS NULL))
   FROM (SELECT min(called_at)
@@ -303,8 +329,8 @@ AS $$
 $$;
 
 -- ==== call_files_changed
--- Follows call_begin in its transaction. Records the attempt's files, unless an earlier one is open, and returns whether
--- that had others.
+-- Returns whether a call's templates, further routes or jars have changed since an earlier attempt with an unknown outcome. If there is no such
+-- attempt, records their hash. Call this function after call_begin, in the same transaction.
 
 CREATE OR REPLACE FUNCTION call_files_changed(its_consumer text, its_key text, its_files text)
 RETURNS boolean
@@ -320,10 +346,10 @@ AS $$
 $$;
 
 -- ==== call_forget_lookups
--- If no call may have taken effect, the next one reads the tables as they are then. Otherwise only the version that has
--- kept rows may go on.
+-- A trigger that deletes a call's stored lookup results once the call is known not to have been made, so that the next attempt reads current data.
 
--- Neither version can use the other's rows, and new ones could change a request under the same key.
+-- Version 0.5.0 stores lookup results in the column lookups, and later versions in kept_rows. Reject a call that would have both, because a
+-- second lookup could change the request while its idempotency key stays the same.
 CREATE OR REPLACE FUNCTION call_forget_lookups()
 RETURNS trigger
 LANGUAGE plpgsql
@@ -340,7 +366,7 @@ END
 $$;
 
 -- ==== call_is_in_flight
--- Whether a process may be making a call right now.
+-- Returns whether a process may be making a call right now. An attempt that has not ended counts for ten minutes.
 
 CREATE OR REPLACE FUNCTION call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz)
 RETURNS boolean
@@ -349,17 +375,17 @@ STABLE
 RETURN (now() - interval '10 minutes' < ANY (running) OR last_called_at > greatest(last_failed_at, now() - interval '10 minutes')) IS TRUE;
 
 -- ==== call_prevent
--- A step of inbox_discard and twinbox_erase. Keeps a message's call from beginning until the transaction ends. Returns
--- false if it is in flight already.
+-- Keeps a message's call from beginning until the transaction ends, so that the message can be discarded or erased. Returns false if the call is
+-- already in flight.
 
 CREATE OR REPLACE FUNCTION call_prevent(its_consumer text, its_key text)
 RETURNS boolean
 LANGUAGE plpgsql
--- Discarding a large group would read the table of calls for each message, if its statistics say that it is empty.
+-- Force index scans. With outdated statistics, discarding a large group would scan the table of calls once for each message.
 SET enable_seqscan TO off
 AS $$
 BEGIN
-  -- Locks the row if it exists. One that is inserted and deleted again makes call_begin wait just the same.
+  -- Lock the call's row. If there is none, insert a row and delete it again, which also makes call_begin wait for this transaction.
   INSERT INTO transactional_inbox_call (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
   ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey DO UPDATE SET answer = NULL WHERE false;
@@ -378,15 +404,16 @@ END
 $$;
 
 -- ==== call_repeat
--- Makes the calls of stored messages again, with a new key: those that were not carried out or, with never_made, those
--- whose outcome is unknown. Skips calls of which a request has succeeded.
+-- Repeats the refused calls of stored messages with a new idempotency key. With never_made, repeats calls with an unknown outcome instead. Skips
+-- a call if one of its requests has succeeded.
 
 CREATE OR REPLACE FUNCTION call_repeat(ids bigint[], never_made boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide(CASE WHEN never_made THEN 'never-made' ELSE 'repeat' END, ids, reason) $$;
 
 -- ==== call_settings_advice
--- Asks for the export of each account if the consumer's settings have changed since its first call in doubt, or is NULL.
+-- Returns the advice to export the calls of both the old and the new account, if the consumer's settings have changed since its first call in
+-- doubt. Returns NULL if they have not.
 
 CREATE OR REPLACE FUNCTION call_settings_advice(its_consumer text)
 RETURNS text
@@ -399,8 +426,8 @@ AS $$
 $$;
 
 -- ==== call_settings_changed
--- Follows call_begin in its transaction. Returns whether an earlier attempt that is still open may have had other settings,
--- and otherwise records those of this attempt. is_repeatable says that nothing else keeps the call from being repeated.
+-- Returns whether an earlier attempt with an unknown outcome may have used other settings, and if not, records the current settings. Call this
+-- function after call_begin, in the same transaction. is_repeatable means that nothing else forbids repeating the call.
 
 CREATE OR REPLACE FUNCTION call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean)
 RETURNS boolean
@@ -413,7 +440,8 @@ BEGIN
   SELECT CASE
            WHEN open_calls = 1 THEN false
            WHEN settings_version IS NOT NULL THEN settings_version <> its_settings
-           -- A restore, outbox-republish and pods of 0.8.0 record no settings, so any later change counts. The margin covers old pods that are still stopping.
+           -- A restore, outbox-republish and pods of 0.8.0 record no settings with a call, so check whether the consumer's settings have changed
+           -- since the call. The margin of two minutes covers old pods that are still stopping.
            ELSE EXISTS (SELECT FROM transactional_inbox_consumer
                         WHERE consumer = its_consumer AND (settings_version <> its_settings OR settings_changed_at + interval '2 minutes' >= called_at))
          END
@@ -429,29 +457,29 @@ END
 $$;
 
 -- ==== call_settle
--- Applies stored messages whose calls are in doubt, and were not made: with their call or, with waive, without. A call
--- keeps its key, and a waiver that it has.
+-- Settles calls in doubt as not made, and retries their messages. Each call is then made with its old idempotency key, unless waive is true or
+-- the call was already waived.
 
 CREATE OR REPLACE FUNCTION call_settle(ids bigint[], waive boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide(CASE waive WHEN true THEN 'waive' WHEN false THEN 'make-all' END, ids, reason) $$;
 
 -- ==== call_start_over
--- As call_repeat with never_made, but also repeats the requests that have succeeded.
+-- Repeats calls with an unknown outcome from their first request, with a new idempotency key, even if some requests have succeeded.
 
 CREATE OR REPLACE FUNCTION call_start_over(ids bigint[], reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('start-over', ids, reason) $$;
 
 -- ==== call_state
--- What is known of a stored message's call: a state in call_rule. inbox_message shows the part before the first comma.
+-- Returns the state of a stored message's call, as listed in the view call_rule. The view inbox_message shows only the part before the first comma.
 
 CREATE OR REPLACE FUNCTION call_state(l transactional_inbox_dead_letter, c transactional_inbox_call)
 RETURNS text
 LANGUAGE sql
 STABLE
 RETURN CASE
-  -- 0.3.0 keeps a response among the attributes, where every attempt finds it.
+  -- Version 0.3.0 stores the response among the message's attributes. Every attempt reads it there, so it always counts as 'in use'.
   WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
   WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
   WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
@@ -459,7 +487,7 @@ RETURN CASE
   WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
     WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
     WHEN c.partly_done THEN ', partly done'
-    -- An operator may have given a failing call a new key since the backup.
+    -- A call that was failing has a state of its own, because an operator may have given it a new idempotency key since the backup.
     WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
     WHEN c.doubt = 'recent' THEN ', recent'
     WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'

@@ -26,8 +26,8 @@ END
 $$;
 
 -- ==== inbox_assign_key
--- Gives a dead letter that came without a key the key of its event, so that it can be replayed. Call it again to correct
--- the key. Skips keys that have taken effect.
+-- Assigns a message key to a dead letter that arrived without one, so that it can be replayed. A second call corrects the key. Does nothing if
+-- the key is already in the inbox.
 
 CREATE OR REPLACE FUNCTION inbox_assign_key(id bigint, key text, reason text)
 RETURNS bigint
@@ -87,8 +87,8 @@ AS $$
 $$;
 
 -- ==== inbox_discard
--- Discards dead letters and other stored messages. They never take effect, and no longer hold back later ones of their
--- ordering key. Skips those whose call is in flight.
+-- Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key. Skips a message whose
+-- call is in flight.
 
 CREATE OR REPLACE FUNCTION inbox_discard(ids bigint[], reason text)
 RETURNS bigint
@@ -103,7 +103,7 @@ AS $$
       AND idempotency_key IS NOT NULL
       AND discarded_at IS NULL
   ),
-  -- The key keeps the message from taking effect if it is delivered again. Waits for a delivery that is being handled.
+  -- Put the message key into the inbox, so that a later delivery is skipped. The insert waits for a delivery that is being applied.
   taken AS (
     INSERT INTO transactional_inbox (consumer, idempotency_key)
     SELECT consumer, idempotency_key
@@ -135,14 +135,14 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_doubt_copies
--- Makes dead letters of those stored messages that may take effect under two ids, because an outbox has lost their event.
--- are_fresh: they are from Pub/Sub, not from an outbox.
+-- Makes dead letters of stored messages that could be applied twice, because a restored outbox may emit their event again under another id.
+-- are_fresh means that the messages came from Pub/Sub, rather than being copied from an outbox.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean)
 RETURNS bigint
 LANGUAGE sql
 SET search_path FROM CURRENT
--- The statistics may be from a time when the table was empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
@@ -155,12 +155,12 @@ AS $$
         reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
     WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
                           FROM unnest(keys) AS key))
-      -- A delivery may have failed while the database was being restored.
+      -- Include messages from Pub/Sub even after a failed attempt, because a delivery may have failed while the database was being restored.
       AND (are_fresh OR attempts + failures = 0)
       AND inbox_has_random_id(attributes)
       AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
       AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL
-      -- Otherwise the outbox has gone back together with the inbox, and this is the id that counts.
+      -- Skip an event that this database's outbox has. That outbox was restored together with the inbox, so the event's id is the valid one.
       AND outbox_origin(inbox_event_id(attributes)) IS NULL
     RETURNING id
   )
@@ -168,9 +168,10 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_ends
--- The last due time at which a message that has been in doubt since the given time still puts its follow-up events in doubt.
+-- Returns when the doubt ends in a chain of events after a restore. A message that falls due later no longer puts its follow-up events in doubt.
 
--- After a restore, a chain of events needs as long as the lost time to get as far as it was. The 35 days allow for due times that follow the calendar.
+-- After a restore, a chain of scheduled events has to repeat the time that was lost, so the doubt is extended by that duration. Another 35 days
+-- allow for due times that follow the calendar, such as the end of a month.
 CREATE OR REPLACE FUNCTION inbox_doubt_ends(since timestamptz, attributes json)
 RETURNS timestamptz
 LANGUAGE sql
@@ -181,8 +182,8 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_since
--- The rule of doubt. A message is in doubt if its event is from before the end of a restore, or has the attribute
--- outbox_doubt. Returns the earliest time at which it may have had an effect, or NULL if it is not in doubt.
+-- Returns the earliest time at which a message in doubt may have been handled, or NULL if it is not in doubt. A message is in doubt if its event
+-- was emitted before the end of a restore, or has the attribute outbox_doubt.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz)
 RETURNS timestamptz
@@ -198,7 +199,7 @@ END
 $$;
 
 -- ==== inbox_doubt_until
--- Events from before this time are in doubt. NULL if there was no restore, or the consumer began long after it.
+-- Returns the time before which a consumer's events are in doubt, or NULL if there was no restore or the consumer first started long after it.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_until(its_consumer text)
 RETURNS timestamptz
@@ -214,7 +215,7 @@ END
 $$;
 
 -- ==== inbox_erase_discarded
--- Erases a batch of messages that were discarded longer ago than the retention.
+-- Erases a batch of discarded messages whose retention period is over.
 
 CREATE OR REPLACE FUNCTION inbox_erase_discarded(its_consumer text, retention interval)
 RETURNS bigint
@@ -233,7 +234,7 @@ AS $$
 $$;
 
 -- ==== inbox_erase_message
--- A step of twinbox_erase.
+-- Erases one consumer's copy of a message for twinbox_erase, and keeps later deliveries from being applied.
 
 CREATE OR REPLACE FUNCTION inbox_erase_message(its_consumer text, its_key text)
 RETURNS void
@@ -243,7 +244,7 @@ DECLARE
   stored    bigint;
   discarded boolean;
 BEGIN
-  -- The key keeps the message from taking effect. Waits for a delivery that is being handled.
+  -- Put the message key into the inbox, so that the message is never applied. The insert waits for a delivery that is being applied.
   INSERT INTO transactional_inbox (consumer, idempotency_key) VALUES (its_consumer, its_key) ON CONFLICT DO NOTHING;
   IF FOUND THEN
     INSERT INTO transactional_inbox_dead_letter
@@ -258,7 +259,7 @@ BEGIN
   IF discarded THEN
     PERFORM inbox_remove_content(ARRAY[stored]);
   ELSE
-    -- What is left over of a message that has taken effect.
+    -- The message has already been applied, so delete any rows that it has left behind.
     DELETE FROM transactional_inbox_dead_letter WHERE id = stored;
     DELETE FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = its_key;
     DELETE FROM transactional_inbox_failure WHERE consumer = its_consumer AND idempotency_key = its_key;
@@ -267,18 +268,18 @@ END
 $$;
 
 -- ==== inbox_event_id
--- The id of a stored message's event in the outbox, or NULL.
+-- Returns the event id in a stored message's attribute outbox_id, or NULL if there is none.
 
--- A capturing regular expression would be too slow for a scan.
+-- The id is extracted with split_part, because a capturing regular expression would be too slow for a scan of all stored messages.
 CREATE OR REPLACE FUNCTION inbox_event_id(attributes json)
 RETURNS uuid
 LANGUAGE sql
 IMMUTABLE
--- The operator ->> fails if any attribute has a NUL.
+-- Read the attributes as text, because the operator ->> fails if any attribute contains a NUL character.
 RETURN twinbox_uuid(split_part(split_part(replace(CAST(attributes AS text), '"outbox_id" :', '"outbox_id":'), '"outbox_id":', 2), '"', 2));
 
 -- ==== inbox_find
--- The same with the consumer's recorded key, as 0.5.0 calls it.
+-- Calls inbox_find with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
 
 CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, ids text)
 RETURNS TABLE (id bigint, name text)
@@ -291,8 +292,8 @@ AS $$
 $$;
 
 -- ==== inbox_find
--- A consumer's stored messages for a list of ids and groups of failures. The id of a stored message may be of any
--- consumer. name is the id or, if there is none, what was given.
+-- Finds a consumer's stored messages for a list of ids and groups of failures. A stored message's own id also finds a message of another
+-- consumer. The column "name" has the id that was found, or the list entry if nothing was found.
 
 CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, key_parts text, ids text)
 RETURNS TABLE (id bigint, name text)
@@ -315,8 +316,8 @@ AS $$
 $$;
 
 -- ==== inbox_has_applied
--- Whether a consumer had applied a message by this time. The key of an erased event does not count: it may never have
--- arrived.
+-- Returns whether a consumer had applied any message before the given time. Discarded and erased messages do not count, although their keys are
+-- in the inbox: an erased message may never have arrived.
 
 CREATE OR REPLACE FUNCTION inbox_has_applied(its_consumer text, before timestamptz)
 RETURNS boolean
@@ -333,7 +334,7 @@ AS $$
 $$;
 
 -- ==== inbox_has_random_id
--- Whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
+-- Returns whether a stored message's event has no event_key, so that it gets another id if it is emitted again.
 
 CREATE OR REPLACE FUNCTION inbox_has_random_id(attributes json)
 RETURNS boolean
@@ -342,7 +343,7 @@ IMMUTABLE
 RETURN substr(CAST(inbox_event_id(attributes) AS text), 15, 1) = '7' IS TRUE;
 
 -- ==== inbox_is_postponed
--- Whether a stored message is due later than any retry would be, Retry-After included.
+-- Returns whether a stored message is due later than any retry would be, Retry-After included.
 
 CREATE OR REPLACE FUNCTION inbox_is_postponed(due_at timestamptz)
 RETURNS boolean
@@ -351,8 +352,8 @@ STABLE
 RETURN due_at > now() + interval '70 minutes' AND due_at < 'infinity';
 
 -- ==== inbox_key_is_free
--- Whether no message with this key has taken effect. Waits for one that is being handled, and holds the key until the
--- transaction ends.
+-- Returns whether a message key is absent from the inbox, and reserves the key until the transaction ends. Waits for any transaction that is
+-- applying a message with the key.
 
 CREATE OR REPLACE FUNCTION inbox_key_is_free(its_consumer text, its_key text)
 RETURNS boolean
@@ -360,7 +361,7 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
--- Only an insert waits for a key that has not been committed yet. The row is deleted before anybody can see it.
+-- Test the key with an insert, because only an insert waits for an uncommitted key. The row is deleted before anybody can see it.
 BEGIN
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
@@ -376,7 +377,7 @@ END
 $$;
 
 -- ==== inbox_key_parts
--- The recorded twinbox.consume.key of a consumer or, if that is not certain, the default.
+-- Returns a consumer's recorded setting twinbox.consume.key, or the default if none or several are recorded.
 
 CREATE OR REPLACE FUNCTION inbox_key_parts(its_consumer text)
 RETURNS text
@@ -389,9 +390,9 @@ AS $$
 $$;
 
 -- ==== inbox_knows
--- Whether a consumer has received a message.
+-- Returns whether a consumer has received a message.
 
--- A waiver does not mean that its message has arrived.
+-- A waived call does not count as a received message, because a call can be waived before its message arrives.
 CREATE OR REPLACE FUNCTION inbox_knows(its_consumer text, its_key text)
 RETURNS boolean
 LANGUAGE sql
@@ -404,7 +405,7 @@ AS $$
 $$;
 
 -- ==== inbox_message_key
--- The idempotency key of a message, or NULL if it has none. parts is twinbox.consume.key without spaces.
+-- Computes a message's message key, or returns NULL if it has none. The parameter "parts" is the setting twinbox.consume.key without spaces.
 
 CREATE OR REPLACE FUNCTION inbox_message_key(parts text, payload bytea, attributes json, message_id text)
 RETURNS text
@@ -442,13 +443,13 @@ BEGIN
   list := array_to_string(escaped, ':');
   RETURN CASE WHEN length(list) <= 200 THEN list ELSE encode(sha256(convert_to(list, 'UTF8')), 'hex') END;
 EXCEPTION WHEN data_exception THEN
-  -- The payload is not JSON.
+  -- A payload that is not valid JSON has no message key.
   RETURN NULL;
 END
 $$;
 
 -- ==== inbox_messages_of
--- The keys and stored messages of events for one consumer, as far as they are known.
+-- Returns each event's message key and stored message for one consumer, with NULL for whatever is unknown.
 
 CREATE OR REPLACE FUNCTION inbox_messages_of(its_consumer text, key_parts text, events uuid[])
 RETURNS TABLE (event uuid, key text, stored bigint)
@@ -468,7 +469,7 @@ AS $$
   not_received AS MATERIALIZED (
     SELECT event FROM keyed WHERE NOT inbox_knows(its_consumer, key)
   ),
-  -- They may be stored under another key, or without one. This reads all of the consumer's stored messages.
+  -- An event that was not found by its message key may be stored under another key, or without one, so scan the consumer's stored messages.
   under_another_key AS (
     SELECT event, l.idempotency_key AS key, l.id
     FROM transactional_inbox_dead_letter AS l
@@ -482,8 +483,8 @@ AS $$
 $$;
 
 -- ==== inbox_next_attempt
--- When to try a message again that has failed this often: after a random pause that is four times as long each time, up to
--- 5 minutes. 10 attempts take about 20 minutes.
+-- Returns when to retry a message after the given number of failures. The backoff has jitter, and grows fourfold each time up to 5 minutes, so
+-- 10 attempts take about 20 minutes.
 
 CREATE OR REPLACE FUNCTION inbox_next_attempt(failures int)
 RETURNS timestamptz
@@ -493,7 +494,7 @@ AS $$
 $$;
 
 -- ==== inbox_next_step
--- Says what happens next to a row of inbox_message, or what an operator can do.
+-- Returns a text that tells an operator what happens next to a stored message, or how to repair it.
 
 CREATE OR REPLACE FUNCTION inbox_next_step(state text, call_state text, replay boolean, key text)
 RETURNS text
@@ -506,7 +507,7 @@ AS $$
     WHEN state = 'held back' THEN 'waits for an earlier message of the same ordering key'
     WHEN replay OR state = 'due' THEN 'will be tried again at once'
     WHEN state = 'retrying' AND call_state LIKE 'unknown%'
-      THEN 'failed, will be tried again with the same key. If the service has carried out its call, you can run call-answer'
+      THEN 'failed, will be tried again with the same key. If its call was made, you can run call-answer'
     WHEN state = 'retrying' THEN 'failed, will be tried again'
     WHEN key IS NULL THEN 'dead letter without a key. Run inbox-assign-key and inbox-replay or, if its event is applied, inbox-discard'
     ELSE coalesce(next_step, 'dead letter. Run inbox-replay or inbox-discard')
@@ -543,8 +544,8 @@ END
 $$;
 
 -- ==== inbox_pass_on_doubt
--- Has pubsub_outbox_enqueue put in doubt what the handler of a message in doubt emits. Such a message is always stored,
--- and its row is deleted just before its handler runs. The doubt stops at a message that fell due after inbox_doubt_ends.
+-- A trigger that passes a message's doubt on to its follow-up events, unless the message fell due after inbox_doubt_ends. A message in doubt is
+-- always stored, and its row is deleted just before its handler runs. The trigger then sets twinbox.doubt for pubsub_outbox_enqueue.
 
 CREATE OR REPLACE FUNCTION inbox_pass_on_doubt()
 RETURNS trigger
@@ -563,12 +564,13 @@ BEGIN
   END IF;
   due := least(old.published_at, inbox_time(old.attributes, 'outbox_created_at'), now(),
                (SELECT created_at FROM pubsub_outbox WHERE id = inbox_event_id(old.attributes)));
-  -- If its call was found at the service, its handler may have run in the lost time, too.
+  -- If the message's call was found at the service, its handler may also have run before the restore, so count the doubt from its due time.
   ends := inbox_doubt_ends(greatest(since, CASE WHEN old.call_was_found THEN due END), old.attributes);
   IF due > ends THEN
     RETURN NULL;
   END IF;
-  -- A long wait for an operator delays the follow-up events, which the lost time may have seen without that delay.
+  -- Extend the doubt by the time, beyond a day, that the message has waited for an operator. Before the restore, its follow-up events may have
+  -- been emitted without that delay.
   ends := ends + greatest(now() - greatest(due, inbox_doubt_until(old.consumer)) - interval '1 day', '0');
   doubt := outbox_doubt(since);
   IF ends > inbox_doubt_ends(since, '{}') THEN
@@ -580,7 +582,8 @@ END
 $$;
 
 -- ==== inbox_read_old_error
--- Fills the columns that pods of 0.6.0 and earlier do not know, from the errors that they store.
+-- A trigger that derives waited_at, final_error and partly_done from a stored error's text, because pods of 0.6.0 and earlier do not set these
+-- columns. Do not reword the phrases (see ErrorProtocolTest).
 
 CREATE OR REPLACE FUNCTION inbox_read_old_error()
 RETURNS trigger
@@ -604,7 +607,7 @@ END
 $$;
 
 -- ==== inbox_remove_content
--- A step of twinbox_erase and inbox_erase_discarded.
+-- Removes the payloads, attributes, ordering keys, responses and errors of stored messages, and returns the number of messages.
 
 CREATE OR REPLACE FUNCTION inbox_remove_content(ids bigint[])
 RETURNS bigint
@@ -640,7 +643,7 @@ RETURNS TABLE (requested bigint, more boolean) LANGUAGE sql SECURITY DEFINER SET
 AS $$
   SELECT call_decide(change, ids[:max_rows], reason || coalesce(' / ' || who, '')), cardinality(ids) > max_rows
   FROM inbox_replay_kind(error_like, false) AS change,
-       -- Without those that would be skipped, so that a loop over `more` ends.
+       -- Leave out the dead letters that call_decide would skip, so that a caller who loops while `more` is true comes to an end.
        LATERAL (SELECT ARRAY(SELECT id
                              FROM inbox_dead(consumer, error_like, older_than, NULL) AS dead
                              WHERE replay_requested_at IS NULL
@@ -658,9 +661,10 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_replay_kind
--- The change in call_rule that a replay stands for. A filter names a doubt only if it quotes what a restore has written.
+-- Returns the kind of a replay, as call_rule names it. A replay whose filter quotes an error that a restore has stored is "replay:error", and
+-- may release messages in doubt. Do not reword the phrases (see ErrorProtocolTest).
 
--- A word such as "service" or "key" is in a restore's errors too, but may be meant for another error.
+-- Common words such as "service" or "key" release no message in doubt. A restore's errors contain them, but the operator may mean another error.
 CREATE OR REPLACE FUNCTION inbox_replay_kind(error_like text, has_ids boolean)
 RETURNS text
 LANGUAGE sql
@@ -669,15 +673,15 @@ RETURN CASE WHEN error_like ~* '^%?(restored|recent|event_key|overtaken)[.%]?$|r
             WHEN has_ids THEN 'replay:id' ELSE 'replay' END;
 
 -- ==== inbox_restore
--- Stores events that the consumer has neither applied nor stored, as the command inbox-restore reads them from the outbox.
+-- Saves events from the outbox as stored messages of a consumer, except those that the consumer has already applied or stored.
 
--- Each event is looked up in the index that is meant for it. Otherwise, it would read all of the consumer's rows for each batch.
+-- The statement forces an index lookup for each event, because PostgreSQL might otherwise read all of the consumer's rows for each batch.
 CREATE OR REPLACE FUNCTION inbox_restore(its_consumer text, events jsonb, reason text)
 RETURNS bigint
 LANGUAGE sql
 SECURITY DEFINER
 SET search_path FROM CURRENT
--- The statistics are from a time when the table was empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET enable_sort TO off
 SET jit TO off
@@ -716,8 +720,8 @@ AS $$
 $$;
 
 -- ==== inbox_restore_calls
--- Makes dead letters with an unknown outcome of all stored messages that have no response: their calls may have been made
--- after the backup.
+-- Makes dead letters of all stored messages without a response, because their calls may have been made after the backup. Only earlier versions
+-- of Twinbox use this function instead of call_doubt.
 
 CREATE OR REPLACE FUNCTION inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text)
 RETURNS bigint
@@ -727,7 +731,7 @@ SECURITY DEFINER
 AS $$
   WITH doubted AS (
     INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at)
-    -- A restored outbox does not know when an event was first emitted.
+    -- If the outbox was restored too, date the call to the backup, because the time at which its event was first emitted is lost.
     SELECT consumer, key, CASE WHEN with_outbox THEN backup ELSE greatest(backup, published_at) END
     FROM inbox_message
     WHERE consumer = its_consumer
@@ -746,7 +750,7 @@ AS $$
         last_dead_at = now(),
         reason = CASE
                    WHEN l.reason LIKE 'Restored. The call %' THEN l.reason
-                   -- A dead letter may have been discarded since, or repeated with a new key.
+                   -- A dead letter's call never counts as recent, because an operator may have discarded it or given it a new key since the backup.
                    WHEN l.due_at = 'infinity' THEN 'Restored. The call may have been made: look at the service. Before that: ' || l.reason
                    WHEN d.called_at < now() - repeat_call THEN 'Restored. The call may have been made: look at the service'
                    ELSE 'Restored. The call is recent, so it can be repeated with its key'
@@ -761,7 +765,7 @@ AS $$
 $$;
 
 -- ==== inbox_spell
--- Adds the prefix to those ids of stored messages that would be ambiguous without it.
+-- Adds the prefix "stored:" to each id of a stored message that could be mistaken for a message key or an event key.
 
 CREATE OR REPLACE FUNCTION inbox_spell(topic text, source text, its_consumer text, key_parts text, names text[])
 RETURNS text[]
@@ -776,15 +780,15 @@ AS $$
 $$;
 
 -- ==== inbox_store_history
--- Does what inbox_restore does, then sets or removes the waiver of each event's call. An event without a message_id is not
--- published yet, and is not stored. Leaves alone messages that came from Pub/Sub or have had an attempt.
+-- Stores a topic's past events for a consumer, and records for each whether its call is waived. An event without a message_id is not published
+-- yet, so it is not stored. Messages that came from Pub/Sub or have been attempted stay unchanged.
 
 CREATE OR REPLACE FUNCTION inbox_store_history(its_consumer text, events jsonb, reason text)
 RETURNS bigint
 LANGUAGE plpgsql
 SECURITY DEFINER
 SET search_path FROM CURRENT
--- The statistics are from a time when the tables were empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET jit TO off
 AS $$
@@ -806,7 +810,7 @@ BEGIN
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = e.key OFFSET 0)
     AND (l.id IS NULL
          OR e.message_id IS NOT NULL AND l.reason LIKE 'Restored%' AND l.attempts + l.failures = 0
-            -- Of several events with one key, the stored one decides.
+            -- If several events have the same message key, the event that was stored decides whether the call is waived.
             AND inbox_event_id(l.attributes) IS NOT DISTINCT FROM inbox_event_id(e.attributes));
 
   INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, waived)
@@ -824,21 +828,21 @@ END
 $$;
 
 -- ==== inbox_take
--- Takes stored messages that are due, or that an operator wants replayed, and returns them with those that wait behind
--- them (due_at is NULL). The attempt is counted first, and no lock is held during it: a message that ends its process is
--- tried again a minute or two later, and is a dead letter after the last attempt.
+-- Claims stored messages that are due or replayed, and returns them with the messages that they hold back (due_at is NULL). The attempt is
+-- counted in advance and holds no lock, so a message that crashes its process is retried a minute or two later, and finally becomes a dead
+-- letter.
 
 CREATE OR REPLACE FUNCTION inbox_take(its_consumer text, max_attempts int, most int)
 RETURNS SETOF transactional_inbox_dead_letter
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
--- The statistics may be from a time when the table was empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
--- Planning its statements would take longer than running them.
+-- Reuse plans, because planning the function's statements would take longer than running them.
 SET plan_cache_mode TO force_generic_plan
 AS $$
 DECLARE
-  -- A larger message is taken alone.
+  -- The payloads of a batch are limited to max_bytes. A larger message forms a batch of its own.
   max_bytes CONSTANT int := 1000000;
   due bigint[] := ARRAY(
     SELECT id
@@ -850,10 +854,10 @@ DECLARE
     LIMIT most
     FOR UPDATE SKIP LOCKED);
 BEGIN
-  -- If a crash of the server loses this, the messages are taken again.
+  -- Commit asynchronously. If a server crash loses the commit, the messages are simply claimed again.
   PERFORM set_config('synchronous_commit', 'off', true);
-  -- Later messages of an ordering key wait to be woken. Whoever removes the earlier one, which is locked here, sees them when it has
-  -- removed it. If it is being removed already, they look again.
+  -- Hold back a message if an earlier message of its ordering key is stored. Lock the earlier message, so that the transaction that removes it
+  -- will see the later message and make it due. If the earlier message is already locked, check again in 100 ms.
   UPDATE transactional_inbox_dead_letter AS l
   SET replay = false,
       due_at = CASE
@@ -877,7 +881,7 @@ BEGIN
         AND earlier.ordering_key = l.ordering_key
         AND earlier.id < l.id
         AND earlier.discarded_at IS NULL);
-  -- The process ended during their last attempt.
+  -- A due message with no attempts left becomes a dead letter, because its process must have died during the last attempt.
   UPDATE transactional_inbox_dead_letter
   SET due_at = 'infinity'
   WHERE id = ANY (due)
@@ -894,7 +898,7 @@ BEGIN
   SET replay = false,
       attempts = attempts + 1,
       due_at = now() + (1 + random()) * interval '1 minute',
-      -- The key cannot be corrected during the attempt: the message may take effect under it.
+      -- Forbid correcting an assigned message key during the attempt, because the message may be applied under that key.
       key_assigned = false
   WHERE id = ANY (due);
   RETURN QUERY
@@ -904,7 +908,7 @@ BEGIN
       SELECT id
       FROM (SELECT later.id,
                    sum(octet_length(later.payload)) OVER (ORDER BY later.id) AS bytes,
-                   -- Ends before a dead letter, and before a message that another process may take.
+                   -- An ordering key's batch ends before a dead letter, and before a message that another process may claim.
                    bool_and(later.due_at IS NULL) OVER (PARTITION BY first.id ORDER BY later.id) AS waits
             FROM transactional_inbox_dead_letter AS first
             CROSS JOIN LATERAL (
@@ -927,7 +931,7 @@ END
 $$;
 
 -- ==== inbox_time
--- The time in an attribute of a stored message, or NULL. One that cannot be read counts as long ago.
+-- Returns the timestamp in a stored message's attribute, or NULL if the attribute is missing. An invalid timestamp counts as 1970.
 
 CREATE OR REPLACE FUNCTION inbox_time(attributes json, name text)
 RETURNS timestamptz
@@ -947,14 +951,14 @@ END
 $$;
 
 -- ==== inbox_wake_next
--- Makes the next message of an ordering key due when the one before it has taken effect or is discarded.
+-- A trigger that makes the next message of an ordering key due when the previous message has been applied or discarded.
 
 CREATE OR REPLACE FUNCTION inbox_wake_next()
 RETURNS trigger
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SET enable_seqscan TO off
--- Planning its statements would take longer than running them.
+-- Reuse plans, because planning the function's statement would take longer than running it.
 SET plan_cache_mode TO force_generic_plan
 SECURITY DEFINER
 AS $$
@@ -970,9 +974,9 @@ BEGIN
         AND discarded_at IS NULL
       ORDER BY id
       LIMIT 1
-      -- If it is being removed at the same time, this waits, and takes the one after it.
+      -- If another transaction is removing the next message, the lock waits, and then selects the message after it.
       FOR NO KEY UPDATE)
-    -- Otherwise it is a dead letter, or has been woken.
+    -- Change only a message that is held back. A message with a due_at is a dead letter, or already has its next attempt scheduled.
     AND due_at IS NULL;
   RETURN NULL;
 END

@@ -2,22 +2,22 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== outbox_add_doubt
--- An event's attributes, with outbox_doubt if it was emitted between a backup and the end of its restore.
+-- Returns an event's attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its restore.
 
--- created_at is when the event's transaction began, so this also finds one that commits long after the hold.
+-- created_at is the start of the event's transaction, so an event is marked as in doubt even if it commits long after the restore's hold has ended.
 CREATE OR REPLACE FUNCTION outbox_add_doubt(attributes jsonb, created_at timestamptz)
 RETURNS jsonb
 LANGUAGE sql
 STABLE
 RETURN (SELECT outbox_doubt(min(backup))
         FROM twinbox_restore
-        -- In the transaction of a restore, doubt_until is still now().
+        -- The condition doubt_until = now() matches a restore that the current transaction has just recorded.
         WHERE created_at > backup AND (with_outbox AND created_at <= doubt_until OR doubt_until = now())) || attributes;
 
 -- ==== outbox_attributes
--- The attributes that are sent: those that are not NULL.
+-- Returns the attributes to publish, which leaves out those whose value is null.
 
--- In some databases, outbox_put_accept_maps has replaced this function. A change must keep what that version does.
+-- In some databases, outbox_put_accept_maps has replaced outbox_attributes. If you change outbox_attributes, keep the replacement's behaviour there.
 CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
 RETURNS jsonb
 LANGUAGE sql
@@ -39,14 +39,14 @@ DECLARE
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key);
   event    pubsub_outbox_scheduled;
 BEGIN
-  -- This waits for a dispatcher that is moving the event.
+  -- Lock the scheduled event, which waits for any dispatcher that is moving it into the outbox.
   SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event_id FOR UPDATE;
   IF FOUND AND outbox_was_due_in_lost_time(event.scheduled_at, event.due_at, event.attributes) THEN
     RAISE WARNING 'Event % is not cancelled, because it may have been emitted before the database was restored.', event_id
       USING HINT = 'If you know that it was not, cancel it with the command outbox-discard.';
   ELSIF FOUND THEN
     DELETE FROM pubsub_outbox_scheduled WHERE id = event_id;
-    -- The unique id decides between this call and an outbox_put of the same key, at every isolation level.
+    -- Insert the event as cancelled, so that the unique id settles a race with an outbox_put of the same key, at every isolation level.
     INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, is_cancelled)
     SELECT event_id, topic, source, event_key, event.payload, event.attributes - ARRAY['outbox_doubt', 'outbox_doubt_ends'], event.ordering_key, true
     WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id)
@@ -64,7 +64,7 @@ END
 $$;
 
 -- ==== outbox_compare_payload
--- For an event that is known already. If its payload has changed, that is reported but not sent.
+-- Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new payload is not published.
 
 CREATE OR REPLACE FUNCTION outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea)
 RETURNS void
@@ -83,14 +83,14 @@ BEGIN
   ON CONFLICT ON CONSTRAINT produce_changed_pkey
   DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = NULL, last_seen_at = now(), times_seen = changed.times_seen + 1;
   IF FOUND THEN
-    RAISE WARNING 'Event % is known with another payload. The new one is not sent.', event_id
-      USING HINT = 'To send a correction, use a new event_key. produce_changed lists this event.';
+    RAISE WARNING 'Event % already exists with another payload. The new payload is not emitted.', event_id
+      USING HINT = 'To emit a correction, use a new event_key. produce_changed lists this event.';
   END IF;
 END
 $$;
 
 -- ==== outbox_count_unpublished
--- Counts the events of a topic that are scheduled, queued or dead.
+-- Counts the events of a topic that are scheduled, waiting to be published, or dead.
 
 CREATE OR REPLACE FUNCTION outbox_count_unpublished(topic text)
 RETURNS bigint
@@ -143,7 +143,7 @@ AS $$
 $$;
 
 -- ==== outbox_discard
--- Discards events that are dead, due, waiting or scheduled. They are never published, even if they are read or put again.
+-- Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.
 
 CREATE OR REPLACE FUNCTION outbox_discard(ids uuid[], reason text)
 RETURNS bigint
@@ -156,7 +156,7 @@ DECLARE
   discarded text[] := (SELECT array_agg(id) FROM outbox_drop_scheduled(ids, reason) AS id);
 BEGIN
   WITH changed AS (
-    -- Waits for a dispatcher that is publishing the event at the moment.
+    -- The delete waits for any dispatcher that is publishing the event.
     DELETE FROM pubsub_outbox_queue AS q
     USING pubsub_outbox AS o
     WHERE o.id = ANY (ids)
@@ -167,7 +167,7 @@ BEGIN
     INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason)
     SELECT id, topic_name, source, payload_hash, outbox_discard.reason
     FROM changed
-    -- A published event that was queued again stays published.
+    -- An event that was published before, and was waiting to be republished, stays recorded as published.
     ON CONFLICT DO NOTHING
   )
   SELECT discarded || array_agg(CAST(id AS text)) INTO discarded FROM changed;
@@ -185,7 +185,7 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_doubt
--- The attribute of an event that may have been sent before, at this time or later. None for NULL.
+-- Builds the attribute outbox_doubt, which says that an event may already have been published at the given time or later. Returns {} for NULL.
 
 CREATE OR REPLACE FUNCTION outbox_doubt(since timestamptz)
 RETURNS jsonb
@@ -194,7 +194,7 @@ STABLE
 RETURN jsonb_strip_nulls(jsonb_build_object('outbox_doubt', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')));
 
 -- ==== outbox_drop_scheduled
--- The first step of discarding or erasing events. It waits for a dispatcher that is moving one of them into the outbox.
+-- Deletes scheduled events, records them as discarded, and returns their ids. Waits for any dispatcher that is moving one into the outbox.
 
 CREATE OR REPLACE FUNCTION outbox_drop_scheduled(ids uuid[], reason text)
 RETURNS SETOF text
@@ -212,7 +212,7 @@ AS $$
 $$;
 
 -- ==== outbox_erase_event
--- A step of twinbox_erase.
+-- Erases an event's content from the outbox for twinbox_erase, and keeps its id so that the event cannot be emitted again.
 
 CREATE OR REPLACE FUNCTION outbox_erase_event(event uuid)
 RETURNS void
@@ -221,12 +221,12 @@ AS $$
 BEGIN
   PERFORM outbox_drop_scheduled(ARRAY[event], 'erased');
   UPDATE produce_changed SET event_key = CAST(id AS text) WHERE id = event;
-  -- Waits for a dispatcher that is publishing the event.
+  -- The delete waits for any dispatcher that is publishing the event.
   DELETE FROM pubsub_outbox_queue WHERE seq = (SELECT seq FROM pubsub_outbox WHERE id = event);
   WITH deleted AS (
     DELETE FROM pubsub_outbox WHERE id = event RETURNING topic_name, source, payload_hash
   ),
-  -- The row stays. Otherwise the next run of produce would store it again.
+  -- Empty a rejected row instead of deleting it, because the next run of produce would store a deleted row again.
   rejected AS (
     UPDATE produce_reject
     SET payload = NULL, attributes = NULL, ordering_key = NULL, reason = 'erased'
@@ -241,7 +241,7 @@ END
 $$;
 
 -- ==== outbox_event_id
--- The id of an event that has a key of its own. The same event has the same id, whenever and wherever it is read.
+-- Computes an event's id from its topic, source and event key, so that the same event always gets the same id.
 
 CREATE OR REPLACE FUNCTION outbox_event_id(topic text, source text, event_key text)
 RETURNS uuid
@@ -255,7 +255,7 @@ DECLARE
                     || int4send(octet_length(source)) || convert_to(source, 'UTF8')
                     || int4send(octet_length(event_key)) || convert_to(event_key, 'UTF8'));
 BEGIN
-  -- The first 16 bytes, with the version and variant of a UUIDv8.
+  -- The id is the first 16 bytes of the hash, with the version and variant bits of a UUIDv8.
   hash := set_byte(hash, 6, get_byte(hash, 6) & 15 | 128);
   hash := set_byte(hash, 8, get_byte(hash, 8) & 63 | 128);
   RETURN CAST(encode(substr(hash, 1, 16), 'hex') AS uuid);
@@ -263,8 +263,8 @@ END
 $$;
 
 -- ==== outbox_events_of
--- The events that have these keys for a consumer with its own twinbox.consume.key: erased ones and, with read_payloads,
--- those that one scan of the topic finds.
+-- Finds the events that have the given message keys, for a consumer that sets twinbox.consume.key. Looks among the erased events and, if
+-- read_payloads is true, also scans the topic's payloads.
 
 CREATE OR REPLACE FUNCTION outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean)
 RETURNS TABLE (key text, event uuid)
@@ -284,7 +284,8 @@ AS $$
 $$;
 
 -- ==== outbox_find
--- The events for a list of ids, event keys and groups of failures. name is the id or, if there is none, what was given.
+-- Finds the events for a list of ids, event keys and groups of failures. The column "name" has the id that was found, or the list entry if
+-- nothing was found.
 
 CREATE OR REPLACE FUNCTION outbox_find(topic text, source text, ids text)
 RETURNS TABLE (id uuid, name text)
@@ -307,7 +308,7 @@ AS $$
 $$;
 
 -- ==== outbox_id_of
--- The id of an event, given that id or its event_key. NULL for a key that the outbox does not know.
+-- Returns an event's id, given either the id or the event key. Returns NULL for an event key that the outbox does not know.
 
 CREATE OR REPLACE FUNCTION outbox_id_of(topic text, source text, given text)
 RETURNS uuid
@@ -323,7 +324,7 @@ AS $$
 $$;
 
 -- ==== outbox_is_postponed
--- Whether an event is due later than any retry would be.
+-- Returns whether an event is due later than any retry would be.
 
 CREATE OR REPLACE FUNCTION outbox_is_postponed(due_at timestamptz)
 RETURNS boolean
@@ -332,8 +333,8 @@ STABLE
 RETURN due_at > now() + interval '10 minutes' AND due_at < 'infinity';
 
 -- ==== outbox_keys_from
--- The events whose keys have this beginning, in one topic or, for NULL, in all. With whole_word, no letter or digit may follow
--- the beginning. If there are more than max_events and more than 1,000, those with the lowest keys may be left out.
+-- Finds the events whose event keys start with a prefix, in one topic or, if topic is NULL, in all. With whole_word, no letter or digit may
+-- follow the prefix. If more than max_events and more than 1,000 events match, those with the lowest keys may be left out.
 
 CREATE OR REPLACE FUNCTION outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint)
 RETURNS SETOF uuid
@@ -343,7 +344,7 @@ ROWS 10
 SET enable_seqscan TO off
 AS $$
   SELECT id
-  -- The first four ranges have the ASCII characters between the digits and the letters.
+  -- Each row is a range for the character after the prefix. The first four ranges cover the ASCII characters other than digits and letters.
   FROM (VALUES (true, '', '0'), (true, ':', 'A'), (true, '[', 'a'), (true, '{', chr(127)), (false, '', chr(1114111))) AS next (ends_word, low, high),
        LATERAL (SELECT id
                 FROM (SELECT id, topic_name, event_key FROM pubsub_outbox UNION ALL SELECT id, topic_name, event_key FROM pubsub_outbox_scheduled) AS event
@@ -355,7 +356,7 @@ AS $$
 $$;
 
 -- ==== outbox_message_key
--- The key that a consumer finds in an event. NULL if it has none, or its payload is gone.
+-- Computes the message key that a consumer would give an event. Returns NULL if the event lacks the key, or its payload has been deleted.
 
 CREATE OR REPLACE FUNCTION outbox_message_key(key_parts text, event uuid)
 RETURNS text
@@ -369,8 +370,8 @@ AS $$
 $$;
 
 -- ==== outbox_move_due
--- Moves a batch of a topic's scheduled events that are due into the outbox, and returns whether there may be more. It passes
--- over an event that another transaction holds up, and over the later ones of its ordering key.
+-- Moves a batch of a topic's due scheduled events into the outbox, and returns whether there may be more. Skips an event that another
+-- transaction has locked, and the later events of its ordering key.
 
 CREATE OR REPLACE FUNCTION outbox_move_due(topic text)
 RETURNS boolean
@@ -378,16 +379,16 @@ LANGUAGE plpgsql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 SET lock_timeout TO '50ms'
--- The statistics may be from a time when the table was empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET enable_sort TO off
 AS $$
 DECLARE
-  -- Each event takes a subtransaction, and more than 64 of those would slow other sessions down.
+  -- A batch has at most 60 events, because each takes a subtransaction, and more than 64 subtransactions would slow other sessions down.
   room  int := 60;
   event pubsub_outbox_scheduled;
 BEGIN
-  -- outbox_schedule has checked them. If outbox_doubt makes one too large, it ends as a dead event.
+  -- Skip validation, which outbox_schedule has already done. An event that the attribute outbox_doubt makes too large becomes a dead event.
   PERFORM set_config('twinbox.checked', 'on', true);
   FOR event IN SELECT * FROM pubsub_outbox_scheduled WHERE topic_name = topic AND due_at <= now() ORDER BY due_at, seq LOOP
     IF event.ordering_key IS NOT NULL THEN
@@ -399,10 +400,10 @@ BEGIN
     BEGIN
       SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event.id FOR UPDATE SKIP LOCKED;
       CONTINUE WHEN NOT FOUND;
-      -- The lock that outbox_put takes. The result is NULL for an event without an ordering key.
+      -- Try to take the same lock on the ordering key as outbox_put. Without an ordering key, the result is NULL, and the event is moved.
       CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
       DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
-      -- reconcile waits for an event from its created_at on, however late it is moved.
+      -- Set created_at to the time when the event fell due, so that reconcile waits for the event from then on, however late it is moved.
       INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, created_at)
       SELECT event.id, topic, event.source, event.event_key, event.payload, doubt || event.attributes, event.ordering_key, greatest(event.due_at, event.scheduled_at)
       FROM outbox_scheduled_doubt(event.scheduled_at, event.due_at)
@@ -425,7 +426,7 @@ END
 $$;
 
 -- ==== outbox_new_id
--- The id of an event without a key of its own: a UUIDv7. Ids in the order of time keep inserts quick.
+-- Generates a UUIDv7 as the id of an event without an event key. Ids that grow with time keep index inserts fast.
 
 CREATE OR REPLACE FUNCTION outbox_new_id()
 RETURNS uuid
@@ -440,7 +441,7 @@ AS $$
 $$;
 
 -- ==== outbox_origin
--- The topic and source of an event. NULL if this outbox has never had it.
+-- Returns the topic and source of an event, or NULL if this outbox has never had the event.
 
 CREATE OR REPLACE FUNCTION outbox_origin(event uuid, OUT topic_name text, OUT source text)
 LANGUAGE sql
@@ -457,9 +458,9 @@ $$;
 
 -- ==== outbox_put
 
--- outbox_put below takes text or bytes, with attributes as jsonb. These forms convert the other types and call it with their
--- caller's rights. JSON is sent as it was written; jsonb keeps neither the order of its keys nor its spaces.
--- In some databases, outbox_put_accept_maps has replaced these forms. A change must not bring them back there.
+-- These overloads of outbox_put convert other types of payload and attributes, and call the main overloads with the caller's permissions. A json
+-- payload is published as written, but jsonb loses its key order and spaces. In some databases, outbox_put_accept_maps has replaced these
+-- overloads, and a migration must not bring them back there.
 DO $$
 DECLARE
   payload    text;
@@ -476,7 +477,7 @@ BEGIN
          LANGUAGE sql
          RETURN outbox_put(topic, CAST(payload AS %s), CAST(attributes AS jsonb), ordering_key, event_key, source)',
         payload,
-        -- Only one form for each type of payload may be called without attributes.
+        -- Only one overload for each payload type has default attributes, so that a call without attributes is not ambiguous.
         attributes || CASE attributes WHEN 'jsonb' THEN ' DEFAULT ''{}''' ELSE '' END,
         CASE payload WHEN 'bytea' THEN 'bytea' ELSE 'text' END);
     END LOOP;
@@ -508,8 +509,7 @@ BEGIN
     RAISE EXCEPTION 'event_key is blank. Pass the key that identifies the event, or NULL.' USING ERRCODE = 'check_violation';
   END IF;
   IF ordering_key IS NOT NULL THEN
-    -- Events of a key are published in the order of seq. Writers of the same key wait for one another, so that this is also
-    -- the order in which they commit.
+    -- Events of an ordering key are published in the order of seq. Lock the key, so that their transactions also commit in that order.
     PERFORM pg_advisory_xact_lock(hashtextextended(concat_ws(chr(31), 'outbox_put', topic, ordering_key), 0));
   END IF;
   IF current_setting('session_replication_role') = 'replica' THEN
@@ -529,7 +529,7 @@ END
 $$;
 
 -- ==== outbox_put
--- outbox_put for a text payload, which is sent as UTF-8.
+-- Emits an event with a text payload, which is published as UTF-8.
 
 CREATE OR REPLACE FUNCTION outbox_put(
   topic        text,
@@ -547,12 +547,12 @@ AS $$
 $$;
 
 -- ==== outbox_put_accept_maps
--- Replaces the forms of outbox_put, once, if an administrator has created the casts of sql/upgrade/outbox-put-maps.sql.
+-- Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an administrator has run
+-- sql/upgrade/outbox-put-maps.sql.
 
--- PostgreSQL describes a parameter as text if any form of a function takes a string there, and drivers then refuse to send a map. So
--- no form may take a string as attributes. Strings get in through refcursor, which is text inside, is in the same category as jsonb,
--- and has no operators that a cast could disturb. These forms have a domain for the topic, so that they lose whenever one with jsonb
--- fits.
+-- If any overload takes a string as attributes, PostgreSQL describes the parameter as text, and drivers refuse to send a map. So the new
+-- overloads take strings as refcursor, which is text internally, is in the same type category as jsonb, and has no operators that a cast could
+-- disturb. Their topic has a domain type, so that PostgreSQL prefers an overload with jsonb whenever one fits.
 CREATE OR REPLACE FUNCTION outbox_put_accept_maps()
 RETURNS void
 LANGUAGE plpgsql
@@ -586,7 +586,7 @@ BEGIN
         payload, attributes);
     END LOOP;
   END LOOP;
-  -- A driver that encodes whatever it gets for jsonb (postgres.js, asyncpg with a codec) turns a string into a JSON string.
+  -- Unwrap attributes that arrive as a JSON string, because some drivers (postgres.js, asyncpg with a codec) encode every value for jsonb.
   CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
   RETURNS jsonb
   LANGUAGE sql
@@ -600,7 +600,7 @@ END
 $body$;
 
 -- ==== outbox_refusal
--- Why Pub/Sub would reject an event, or NULL. The limits are those of cloud.google.com/pubsub/quotas.
+-- Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of cloud.google.com/pubsub/quotas.
 
 CREATE OR REPLACE FUNCTION outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text)
 RETURNS text
@@ -609,7 +609,7 @@ IMMUTABLE
 PARALLEL SAFE
 AS $$
 DECLARE
-  -- Pub/Sub allows 10,000,000 bytes and 100 attributes. Twinbox adds the attribute outbox_id.
+  -- Pub/Sub allows 10,000,000 bytes and 100 attributes. The limits here leave room for the attribute outbox_id, which Twinbox adds.
   max_bytes      CONSTANT int := 9999000;
   max_attributes CONSTANT int := 99;
   number    int := 0;
@@ -629,7 +629,7 @@ BEGIN
   IF jsonb_typeof(attributes) <> 'object' THEN
     RETURN 'attributes must be a JSON object, such as {"type": "issued"}';
   END IF;
-  -- The quick conditions spare most events the closer look, which takes ten times as long.
+  -- Check each attribute only if a cheap test suggests a problem, because the full check takes ten times as long.
   IF octet_length(payload) > 9000000
      OR octet_length(CAST(attributes AS text)) > 256
      OR CAST(attributes AS text) ~* '""|goog|outbox_id'
@@ -676,14 +676,14 @@ AS $$
 $$;
 
 -- ==== outbox_replay
--- Publishes dead events again, and postponed ones now.
+-- Makes dead events, and events that a wrong clock has postponed, due for publishing now.
 
 CREATE OR REPLACE FUNCTION outbox_replay(ids uuid[], reason text)
 RETURNS bigint
 LANGUAGE plpgsql
 SECURITY DEFINER
 SET search_path FROM CURRENT
--- A generic plan would compare every id with every row.
+-- Plan each call anew, because a generic plan would compare every id with every row.
 SET plan_cache_mode TO force_custom_plan
 AS $$
 DECLARE
@@ -714,8 +714,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_report_reuse
--- Reports that the key of a cancelled or emitted event was used for a new event. If the call may be a retry or a step of a
--- restore, only a changed payload is reported.
+-- Warns that the event key of a cancelled or emitted event was used for a new event. If the caller may only be retrying, or repeating work after
+-- a restore, warns only if the payload has changed.
 
 CREATE OR REPLACE FUNCTION outbox_report_reuse(
   event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
@@ -747,7 +747,7 @@ LANGUAGE sql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
-  -- Events of one claim have the same done_at, and stay together.
+  -- Events that were published in one batch have the same done_at, so WITH TIES keeps them on the same page.
   WITH published AS (
     SELECT id, done_at
     FROM pubsub_outbox_done
@@ -765,8 +765,7 @@ AS $$
 $$;
 
 -- ==== outbox_republish
--- Publishes events again that were published or discarded, under the same id. Skips cancelled events, and those whose payload
--- retention has deleted.
+-- Publishes published or discarded events again, under the same id. Skips cancelled events, and events whose payload has been deleted.
 
 CREATE OR REPLACE FUNCTION outbox_republish(ids uuid[], reason text)
 RETURNS bigint
@@ -783,7 +782,7 @@ BEGIN
     SELECT seq, topic_name, ordering_key
     FROM pubsub_outbox
     WHERE id = ANY (ids) AND NOT is_cancelled
-    -- Keeps retention from deleting the event meanwhile.
+    -- Lock the event, so that retention cannot delete it before this transaction commits.
     FOR KEY SHARE
     ON CONFLICT DO NOTHING
     RETURNING seq
@@ -794,7 +793,7 @@ BEGIN
     FROM pubsub_outbox
     JOIN queued USING (seq)
   ),
-  -- Tells a consumer that has lost the event since when its call may have been made.
+  -- Add the attribute outbox_created_at, which tells a restored consumer the earliest time at which it may have made the event's call.
   marked AS (
     UPDATE pubsub_outbox AS o
     SET attributes = event.attributes
@@ -840,7 +839,7 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
 DECLARE
-  -- rehearse, which never commits, sets this to see events that the handler has scheduled before.
+  -- The command rehearse, which never commits, sets twinbox.rehearsal to get new ids, so that it also sees events that were scheduled before.
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key || coalesce(current_setting('twinbox.rehearsal', true), ''));
   doubt    CONSTANT jsonb := coalesce(nullif(current_setting('twinbox.doubt', true), ''), '{}');
   refusal  CONSTANT text := CASE
@@ -863,7 +862,7 @@ BEGIN
   WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
   ON CONFLICT ON CONSTRAINT pubsub_outbox_scheduled_pkey DO NOTHING;
   IF FOUND THEN
-    -- Reading pubsub_outbox would make serializable transactions fail each other. For those, outbox_move_due looks there.
+    -- A serializable transaction leaves the check for a duplicate to outbox_move_due, because reading pubsub_outbox causes serialization failures.
     IF current_setting('transaction_isolation') = 'serializable' OR NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = event_id) THEN
       RETURN event_id;
     END IF;
@@ -882,7 +881,7 @@ END
 $$;
 
 -- ==== outbox_schedule
--- The other types that outbox_put takes. These forms call the one above with their caller's rights.
+-- Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 
 DO $$
 DECLARE
@@ -908,8 +907,8 @@ END
 $$;
 
 -- ==== outbox_scheduled_doubt
--- The attribute outbox_doubt of a scheduled event that may have been emitted in the time that a restore has lost, or {}.
--- That includes one that was scheduled again during the hold, because its first due_at may have been earlier.
+-- Returns the attribute outbox_doubt if a scheduled event may have been emitted between a backup and its restore, and otherwise {}. An event
+-- that was scheduled again while the database was on hold also gets the attribute, because its original due_at may have been earlier.
 
 CREATE OR REPLACE FUNCTION outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz)
 RETURNS TABLE (doubt jsonb)
@@ -922,7 +921,7 @@ AS $$
 $$;
 
 -- ==== outbox_was_due_in_lost_time
--- Whether a scheduled event may have fallen due in the time that a restore has lost.
+-- Returns whether a scheduled event may have fallen due between a backup and its restore.
 
 CREATE OR REPLACE FUNCTION outbox_was_due_in_lost_time(scheduled_at timestamptz, due_at timestamptz, attributes jsonb)
 RETURNS boolean
@@ -934,7 +933,7 @@ AS $$
     FROM (SELECT backup, doubt_until FROM twinbox_restore
           UNION ALL SELECT coalesce(active_at, 'epoch'), now() FROM twinbox_database WHERE twinbox_is_held('')) AS lost
     WHERE (scheduled_at <= doubt_until OR attributes ->> 'outbox_doubt' IS NOT NULL)
-      -- An event that was scheduled again may first have been scheduled right after the backup, with the same delay.
+      -- Assume the earliest case: an event that was scheduled again after a restore was first scheduled right after the backup, with the same delay.
       AND due_at - greatest(scheduled_at - backup, '0') <= doubt_until)
 $$;
 
@@ -947,7 +946,7 @@ SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
 BEGIN
-  -- Not TRUNCATE, which fails if the statement has named the queue, too.
+  -- Use DELETE, because TRUNCATE fails if the triggering statement truncates pubsub_outbox_queue too.
   DELETE FROM pubsub_outbox_queue;
   RETURN NULL;
 END
@@ -965,7 +964,7 @@ DECLARE
   refusal   text;
   has_nulls boolean;
 BEGIN
-  -- Should an invalid event get past this, Pub/Sub rejects it, and it ends as a dead event.
+  -- Validate the events, unless the caller already has. An invalid event that slips through is rejected by Pub/Sub, and becomes a dead event.
   IF current_setting('twinbox.checked', true) IS DISTINCT FROM 'on' THEN
     SELECT min(outbox_refusal(topic_name, payload, outbox_attributes(attributes), ordering_key)),
            bool_or(attributes <> outbox_attributes(attributes))
@@ -976,19 +975,19 @@ BEGIN
     RAISE EXCEPTION 'Pub/Sub would reject this event: %', refusal USING ERRCODE = 'check_violation';
   END IF;
   IF has_nulls THEN
-    -- Not a join. After many events at once, its plan would read the whole table for each single one.
+    -- Use an array instead of a join. A join's plan, cached after a bulk insert, would scan the whole outbox for every later event.
     UPDATE pubsub_outbox
     SET attributes = outbox_attributes(attributes)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted WHERE attributes <> outbox_attributes(attributes)));
   END IF;
   IF current_setting('twinbox.doubt', true) <> '' THEN
-    -- Even if Pub/Sub then rejects the event. Without the attribute, its call could be made twice.
+    -- Add the attribute outbox_doubt even if the event then exceeds Pub/Sub's limits, because without it a call could be made twice.
     UPDATE pubsub_outbox
     SET attributes = attributes || CAST(current_setting('twinbox.doubt') AS jsonb)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted));
   END IF;
   IF current_setting('twinbox.trace', true) <> '' THEN
-    -- Unless the event has a trace of its own, or would then exceed Pub/Sub's limits.
+    -- Add the current trace context, unless the event has its own, or would then exceed Pub/Sub's limits.
     UPDATE pubsub_outbox
     SET attributes = attributes || CAST(current_setting('twinbox.trace') AS jsonb)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted))
@@ -1012,7 +1011,7 @@ SET search_path FROM CURRENT
 AS $$
 BEGIN
   IF EXISTS (SELECT FROM pubsub_outbox_queue WHERE seq = ANY (ARRAY(SELECT seq FROM deleted))) THEN
-    RAISE EXCEPTION 'An event that is still queued cannot be deleted. Run outbox-discard first.' USING ERRCODE = 'foreign_key_violation';
+    RAISE EXCEPTION 'An event that is waiting to be published cannot be deleted. Run outbox-discard first.' USING ERRCODE = 'foreign_key_violation';
   END IF;
   RETURN NULL;
 END

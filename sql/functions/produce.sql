@@ -2,7 +2,7 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== produce_accept_changed
--- Accepts that the changed payloads of these events were not sent. It sends nothing.
+-- Marks changed rows as accepted by an operator, so that they are no longer reported. Their new payloads are not emitted.
 
 CREATE OR REPLACE FUNCTION produce_accept_changed(ids uuid[], reason text)
 RETURNS bigint
@@ -14,7 +14,7 @@ AS $$
     SELECT id
     FROM produce_changed
     WHERE id IN (SELECT unnest(ids)) AND accepted_hash IS DISTINCT FROM payload_hash
-    -- In the order in which produce locks them.
+    -- Lock the rows in the same order as produce does, to avoid a deadlock.
     ORDER BY id
     FOR UPDATE
   ),
@@ -26,7 +26,7 @@ AS $$
 $$;
 
 -- ==== produce_allow
--- Lets the next run of a source queue this many new events, even if that exceeds twinbox.produce.max-events.
+-- Lets the next run of a source emit the given number of new events, even if that exceeds twinbox.produce.max-events.
 
 CREATE OR REPLACE FUNCTION produce_allow(its_topic text, its_source text, its_events bigint, reason text)
 RETURNS bigint
@@ -48,7 +48,7 @@ END
 $$;
 
 -- ==== produce_billed_today
--- How many bytes the runs of a source may have been billed for since midnight UTC.
+-- Returns how many bytes BigQuery may have billed for the runs of a source since midnight UTC.
 
 CREATE OR REPLACE FUNCTION produce_billed_today(topic text, source text)
 RETURNS bigint
@@ -56,7 +56,7 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 AS $$
 BEGIN
-  -- Runs that start at the same time must see each other.
+  -- Take a lock, so that runs that start at the same time see each other's costs.
   PERFORM pg_advisory_xact_lock(hashtextextended(concat_ws(chr(31), 'produce_run', topic, source), 0));
   -- A run that died before its cost was recorded counts as the most it may have cost.
   RETURN (SELECT coalesce(sum(coalesce(r.bytes_billed, r.max_bytes_billed)), 0)
@@ -68,14 +68,14 @@ END
 $$;
 
 -- ==== produce_changed_again
--- Keeps a fault from opening and closing by itself while a key's payloads alternate.
+-- A trigger that keeps a changed row from switching between accepted and reported while its event key alternates between payloads.
 
 CREATE OR REPLACE FUNCTION produce_changed_again()
 RETURNS trigger
 LANGUAGE plpgsql
 AS $$
 BEGIN
-  -- A payload that has come twice before takes turns with others, and was accepted with them. Any other one opens the fault.
+  -- An accepted row stays accepted if its new payload has been seen twice before, which shows that payloads alternate. Any other payload is reported.
   new.accepted_hash := CASE WHEN old.accepted_hash = old.payload_hash AND cardinality(array_positions(old.earlier_hashes, new.payload_hash)) > 1
                             THEN new.payload_hash END;
   new.earlier_hashes := (old.payload_hash || old.earlier_hashes)[1 : 20];
@@ -95,7 +95,7 @@ AS $$
     SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
   )
   SELECT topic_name, source, count(*), max(last_seen_at),
-         format('Not sent, because the event_key is known with another payload%s: %s%s. Send corrections under a new event_key, then run accept-changed.',
+         format('Not emitted, because the event_key already exists with another payload%s: %s%s. Emit corrections under a new event_key, then run accept-changed.',
                 CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again after its event had been cancelled or emitted' END,
                 array_to_string(ARRAY(SELECT left(event_key, 100) FROM open WHERE topic_name = o.topic_name AND source = o.source
                                       ORDER BY last_seen_at DESC, event_key LIMIT 5), ', '),
@@ -105,7 +105,7 @@ AS $$
 $$;
 
 -- ==== produce_check_rows
--- Returns the rows of a page, given by column, each with its event's id and, if it is invalid, the reason.
+-- Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is invalid, the reason.
 
 CREATE OR REPLACE FUNCTION produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[],
                                    ordering_keys text[], topic_names text[], watermarks timestamptz[])
@@ -126,7 +126,7 @@ AS $$
          CASE
            WHEN coalesce(btrim(p.event_key), '') = '' THEN 'event_key is NULL or blank'
            WHEN octet_length(p.event_key) > 10000000 THEN 'event_key has more than 10 MB'
-           -- PostgreSQL has no NUL in texts; it arrives as its symbol.
+           -- PostgreSQL text cannot contain a NUL character, so produce passes the symbol U+2400 in its place.
            WHEN concat(p.event_key, p.attributes, p.ordering_key) LIKE '%' || chr(9216) || '%' THEN 'a column contains a NUL character'
            WHEN (p.topic_name, coalesce(p.attributes, '{}')) IN (TABLE valid)
                 AND octet_length(p.payload) < 1000000 AND coalesce(octet_length(p.ordering_key), 0) < 1000 THEN NULL
@@ -139,12 +139,12 @@ AS $$
                coalesce(r.topic_name, own_topic) AS topic_name, own_source AS source
         FROM unnest(event_keys, payloads, all_attributes, ordering_keys, topic_names, watermarks)
              WITH ORDINALITY AS r (event_key, payload, attributes, ordering_key, topic_name, watermark, line)) AS p
-  -- This has each value computed once. Unlike MATERIALIZED, it does not copy the payloads.
+  -- OFFSET 0 makes PostgreSQL compute each column only once. Unlike MATERIALIZED, it does not copy the payloads.
   OFFSET 0
 $$;
 
 -- ==== produce_clear_rejects
--- Forgets the rejected rows of a source. The audit trail keeps their keys.
+-- Deletes the rejected rows of a source, and records their keys in the audit trail.
 
 CREATE OR REPLACE FUNCTION produce_clear_rejects(topic text, source text, reason text)
 RETURNS bigint
@@ -163,8 +163,8 @@ AS $$
 $$;
 
 -- ==== produce_invalid_json
--- Why a text is not valid JSON for PostgreSQL, or NULL. BigQuery accepts more, an escaped NUL for example, and one such
--- row must not fail its page.
+-- Returns why PostgreSQL cannot store a text as JSON, or NULL if it can. BigQuery accepts more, such as an escaped NUL, and one invalid row must
+-- not fail a whole page of rows.
 
 CREATE OR REPLACE FUNCTION produce_invalid_json(attributes text)
 RETURNS text
@@ -183,7 +183,7 @@ END
 $$;
 
 -- ==== produce_known
--- The hash of the payload with which an event was first queued. NULL for a new event.
+-- Returns the hash of the payload with which an event was first emitted, or NULL for a new event.
 
 CREATE OR REPLACE FUNCTION produce_known(event uuid)
 RETURNS TABLE (known_hash bytea)
@@ -194,8 +194,8 @@ AS $$
 $$;
 
 -- ==== produce_recall_names
--- Runs before twinbox_use_names. A topic that has read its source before stays accepted, and a query counts as used by all
--- topics that have read that source.
+-- Records the names that existing watermarks show to be in use, before twinbox_use_names checks for renames. A topic keeps a source that it has
+-- read before, and the query is recorded for every topic that has read the source.
 
 CREATE OR REPLACE FUNCTION produce_recall_names(its_topic text, its_source text, query_hash text)
 RETURNS void
@@ -217,7 +217,7 @@ AS $$
 $$;
 
 -- ==== produce_record_preview
--- Records what a query of preview has cost, as far as that is known by now.
+-- Records or updates the bytes that BigQuery has billed for a query of the command preview.
 
 CREATE OR REPLACE FUNCTION produce_record_preview(its_id uuid, its_topic text, its_source text, max_bytes bigint, bytes bigint)
 RETURNS void
@@ -231,7 +231,7 @@ AS $$
 $$;
 
 -- ==== produce_record_tables
--- Records the tables of a query when its produce starts.
+-- Records which BigQuery tables a topic's query reads, when produce starts.
 
 CREATE OR REPLACE FUNCTION produce_record_tables(its_topic text, its_source text, its_tables text[])
 RETURNS void
@@ -245,7 +245,7 @@ AS $$
 $$;
 
 -- ==== produce_refuse_copies
--- Fails if one of these rows was sent under an earlier name of the topic or the source, and otherwise returns NULL.
+-- Fails if one of the event keys was emitted under an earlier name of the topic or the source, and otherwise returns NULL.
 
 CREATE OR REPLACE FUNCTION produce_refuse_copies(its_topic text, its_source text, event_keys text[])
 RETURNS boolean
@@ -258,19 +258,19 @@ AS $$
     FROM produce_watermark AS w
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
-      -- One that still runs is a second source or topic, whose keys may be the same.
+      -- A topic or source that still has runs is not an earlier name, so ignore it: it may use the same event keys for other events.
       AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
   )
   SELECT twinbox_refuse(format(
-    'This range has rows that were already sent as the topic %s with the source %s. They would take effect again, so backfill only from twinbox.produce.from on. If that name is still in use beside this one, repeat the backfill after its next run',
+    'This time range has rows that were already emitted to the topic %s with the source %s. They would be applied again, so backfill only from twinbox.produce.from on. If that name is still in use beside this one, repeat the backfill after its next run',
     topic_name, source)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(event_keys) AS key WHERE outbox_origin(outbox_event_id(topic_name, source, key)) IS NOT NULL)
 $$;
 
 -- ==== produce_set_watermark
--- Sets where the next run of a source starts. Events that are known already are not published again.
+-- Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted again.
 
 CREATE OR REPLACE FUNCTION produce_set_watermark(topic text, source text, watermark timestamptz, reason text)
 RETURNS timestamptz
@@ -299,8 +299,8 @@ END
 $$;
 
 -- ==== produce_similar_topics
--- Runs before twinbox_use_names. Returns the topics that have used this query or source, unless they are known to read
--- other tables. If none is left, the topic may use the query.
+-- Returns the topics that may be earlier names of this topic: those that have used its query or source, unless they are known to read other
+-- tables. If there are none, records that the topic may use the query. Call this function before twinbox_use_names.
 
 CREATE OR REPLACE FUNCTION produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (name text, has_known_tables boolean)
@@ -312,7 +312,7 @@ AS $$
 
   WITH other AS (
     SELECT value AS name,
-           -- Versions up to 0.6.0 record no tables, and those of another source say nothing about this one.
+           -- A topic's tables are unknown if it last ran on 0.6.0 or earlier, which records none, or if they were recorded only for another source.
            EXISTS (
              SELECT FROM produce_table
              WHERE topic_name = value
@@ -340,17 +340,17 @@ AS $$
 $$;
 
 -- ==== produce_since
--- Where a run starts to read. The lookback finds rows that appeared late, but nothing before the beginning.
+-- Returns the time from which a run reads: the watermark minus the lookback, but no earlier than the configured beginning.
 
 CREATE OR REPLACE FUNCTION produce_since(beginning timestamptz, watermark timestamptz, lookback interval)
 RETURNS timestamptz
 LANGUAGE sql
 IMMUTABLE
--- In UTC, where every day has 24 hours.
+-- Subtract the lookback in UTC, where every day has 24 hours.
 RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
 -- ==== produce_try_names
--- Returns the names with which produce would refuse to start. It is for preview, so it undoes what a start records.
+-- Returns the renamed settings that would keep produce from starting. The command preview uses this function, so it rolls back what the check records.
 
 CREATE OR REPLACE FUNCTION produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)

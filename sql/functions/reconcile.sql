@@ -2,7 +2,7 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== reconcile_accept
--- Closes the open differences of a pair of totals. It corrects nothing.
+-- Marks the open differences of a pair of totals as accepted by an operator. No amount is corrected.
 
 CREATE OR REPLACE FUNCTION reconcile_accept(its_consumer text, its_name text, why text)
 RETURNS bigint
@@ -21,8 +21,8 @@ AS $$
 $$;
 
 -- ==== reconcile_arrival
--- When a consumer with a key of its own has applied or last tried an event. NULL if it has not arrived, and -infinity if
--- its key is unknown.
+-- Returns when a consumer that sets twinbox.consume.key applied or last attempted an event. Returns NULL if the event has not arrived, and
+-- -infinity if its message key is unknown.
 
 CREATE OR REPLACE FUNCTION reconcile_arrival(its_consumer text, key_parts text, event uuid)
 RETURNS timestamptz
@@ -38,7 +38,7 @@ AS $$
 $$;
 
 -- ==== reconcile_describe
--- The first totals or examples of a row of reconcile_result, as one line.
+-- Formats the first five totals or example differences of a row of reconcile_result as one line.
 
 CREATE OR REPLACE FUNCTION reconcile_describe(amounts jsonb)
 RETURNS text
@@ -57,7 +57,7 @@ AS $$
 $$;
 
 -- ==== reconcile_expect
--- Records which pairs a consumer has, and whether they are compared every night.
+-- Records which pairs of totals queries a consumer has, and whether they are compared every night.
 
 CREATE OR REPLACE FUNCTION reconcile_expect(its_consumer text, names text[], nightly boolean)
 RETURNS void
@@ -78,9 +78,9 @@ AS $$
 $$;
 
 -- ==== reconcile_first_keys
--- The first 1,000 keys that a consumer has recorded.
+-- Returns the 1,000 oldest message keys in a consumer's inbox.
 
--- The index on time cannot sort. So a sample of keys supplies ever later times, until 1,000 keys are no newer than one of them.
+-- The index on created_at can filter but not sort. So try ever later cut-off times, taken from a sample of the inbox, until 1,000 keys match.
 CREATE OR REPLACE FUNCTION reconcile_first_keys(its_consumer text)
 RETURNS text[]
 LANGUAGE plpgsql
@@ -103,19 +103,19 @@ END
 $$;
 
 -- ==== reconcile_has_published
--- Whether a topic has published or discarded an event before this time.
+-- Returns whether a topic has published or discarded an event before the given time.
 
 CREATE OR REPLACE FUNCTION reconcile_has_published(topic text, until timestamptz)
 RETURNS boolean
 LANGUAGE sql
 STABLE
 STRICT
--- PostgreSQL would expect an early match, and read the whole history if there is none.
+-- Force an index scan. PostgreSQL would expect a table scan to find a match early, and would read the whole history if there is none.
 SET enable_seqscan TO off
 AS $$ SELECT EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = topic AND done_at < until) $$;
 
 -- ==== reconcile_is_quiet
--- Whether nothing in this database is paused, and no event is on its way to any of its consumers.
+-- Returns whether nothing in this database is paused, and no event is on its way to any of its consumers.
 
 CREATE OR REPLACE FUNCTION reconcile_is_quiet()
 RETURNS boolean
@@ -148,8 +148,8 @@ AS $$
 $$;
 
 -- ==== reconcile_status
--- Where each pair stands. verdict is the id of its newest open difference, or else of the last result that balanced.
--- unconfirmed_since is NULL unless a nightly run is expected.
+-- Returns the state of each pair of totals queries. The column "verdict" is the id of the newest open difference, or else of the last balanced
+-- result. unconfirmed_since is NULL unless a nightly run is expected.
 
 CREATE OR REPLACE FUNCTION reconcile_status()
 RETURNS TABLE (consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
@@ -160,7 +160,7 @@ SET search_path FROM CURRENT
 AS $$
   SELECT p.consumer, p.name,
          CASE WHEN different.id IS NOT NULL THEN 'different'
-              -- Two nights, and two hours for the run. TwinboxReconcileOverdue has the same limit.
+              -- A comparison is overdue after two days, plus two hours for the run. The alert TwinboxReconcileOverdue has the same limit.
               WHEN unconfirmed.since < now() - interval '50 hours' THEN 'overdue'
               WHEN latest.accepted_at IS NOT NULL THEN 'accepted'
               ELSE coalesce(latest.result, 'not compared yet') END,
@@ -177,8 +177,8 @@ AS $$
 $$;
 
 -- ==== reconcile_unapplied
--- The events that a consumer has still to apply, as far as this database knows: due, queued, in Pub/Sub or stored. One is stuck
--- if it, or another of its ordering key, is dead or has failed three times.
+-- Returns the events that a consumer has yet to apply, as far as this database knows: due, unpublished, in Pub/Sub or stored. An event is stuck
+-- if it, or another event of its ordering key, is dead or has failed three times.
 
 CREATE OR REPLACE FUNCTION reconcile_unapplied(its_topic text, its_consumer text, key_parts text)
 RETURNS TABLE (created_at timestamptz, stuck boolean)
@@ -194,7 +194,7 @@ AS $$
   UNION ALL
   SELECT greatest(due_at, scheduled_at), false FROM pubsub_outbox_scheduled WHERE topic_name = its_topic AND due_at <= now()
   UNION ALL
-  -- After 15 minutes, an event counts as lost.
+  -- A published event that has not reached the consumer counts as in flight for 15 minutes, and as lost after that.
   SELECT o.created_at, false
   FROM pubsub_outbox_done AS d
   JOIN pubsub_outbox AS o USING (id)
@@ -209,7 +209,7 @@ AS $$
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = message.key)
     AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || message.key)
   UNION ALL
-  -- An event of another database may have waited there before it was published.
+  -- If the outbox is in another database, assume that the event was emitted an hour before it was published, because it may have waited there.
   SELECT coalesce(o.created_at, coalesce(l.published_at, l.last_dead_at) - interval '1 hour'),
          bool_or(l.due_at IS NOT NULL AND NOT l.replay AND (l.due_at = 'infinity' OR l.failures >= 3))
            OVER (PARTITION BY coalesce('key:' || l.ordering_key, CAST(l.id AS text)))

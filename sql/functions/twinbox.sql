@@ -2,7 +2,7 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== twinbox_accept_name
--- Allows another value for a name that is recorded.
+-- Accepts a rename, by recording another allowed value for a setting such as topic.name or twinbox.consumer.
 
 CREATE OR REPLACE FUNCTION twinbox_accept_name(its_setting text, its_user text, its_value text, reason text)
 RETURNS bigint
@@ -16,7 +16,7 @@ DECLARE
   old_name text;
 BEGIN
   IF copies > 0 THEN
-    RAISE EXCEPTION 'produce has queued events again under the name %, and % would apply % of them a second time', its_value, its_user, copies
+    RAISE EXCEPTION 'produce has emitted events again under the name %, and % would apply % of them a second time', its_value, its_user, copies
       USING HINT = 'Erase these copies first: see docs/add-a-topic.md#change-a-name.';
   END IF;
   INSERT INTO twinbox_name
@@ -35,7 +35,7 @@ BEGIN
                             '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
-    -- A renamed consumer inherits such a topic. Otherwise, renaming both at once would get past the refusal above.
+    -- A renamed consumer inherits its old topics that have unpublished events, so that renaming the topic at the same time is still refused.
     INSERT INTO twinbox_name
     SELECT setting, its_value, value
     FROM twinbox_name
@@ -49,7 +49,7 @@ END
 $$;
 
 -- ==== twinbox_audit_add
--- Records a repair and returns the number of ids. Every function that repairs something ends with it.
+-- Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
 
 CREATE OR REPLACE FUNCTION twinbox_audit_add(action text, reason text, ids text[])
 RETURNS bigint
@@ -93,8 +93,8 @@ END
 $$;
 
 -- ==== twinbox_begin_restore
--- Records a restore, and puts in doubt the events of this outbox that may have been published since the backup. stopped
--- says that only an inbox has gone back, and when it was last used. Returns the end of the doubt.
+-- Records a restore, puts in doubt the events that may have been published since the backup, and returns the time until which events are in
+-- doubt. The parameter "stopped" is set if only an inbox was restored, and is the time when that inbox was last used.
 
 CREATE OR REPLACE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
 RETURNS timestamptz
@@ -103,7 +103,7 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
-  -- its_backup is the time of a heartbeat, so the backup may hold the work of a few more seconds.
+  -- its_backup is the time of the backup's last heartbeat, so allow for another 15 seconds of work in the backup.
   INSERT INTO twinbox_restore (backup, doubt_until, intact_until)
   VALUES (its_backup, coalesce(stopped, now()),
           (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
@@ -113,19 +113,19 @@ AS $$
   WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
     AND seq IN (SELECT seq FROM pubsub_outbox_queue
                 UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup
-                -- A discarded event may have been republished.
+                -- Include discarded events, because an operator may have republished them after the backup.
                 UNION SELECT seq FROM pubsub_outbox WHERE id IN (SELECT twinbox_uuid(unnest(ids)) FROM twinbox_audit WHERE action = 'outbox_discard'))
     AND attributes ->> 'outbox_doubt' IS NULL;
   UPDATE pubsub_outbox_scheduled
   SET attributes = outbox_doubt(its_backup) || attributes
-  -- Otherwise the doubt lasts until now, which outbox_scheduled_doubt covers.
+  -- Scheduled events need marking only if the parameter "stopped" ends the doubt in the past. outbox_scheduled_doubt covers the other case.
   WHERE stopped IS NOT NULL AND EXISTS (TABLE twinbox_hold) AND scheduled_at > stopped;
   SELECT coalesce(stopped, now());
 $$;
 
 -- ==== twinbox_check_database
--- Holds the database if it is not the recorded one, or if a process that has reconnected has a finding: lost work, lost
--- heartbeat or lost nothing. The finding operator holds it in any case. Returns whether it is held.
+-- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. finding is what a reconnected
+-- process has noticed ("lost work", "lost heartbeat" or "lost nothing"), or "operator" to force a hold.
 
 CREATE OR REPLACE FUNCTION twinbox_check_database(its_instance text, its_process uuid, finding text)
 RETURNS boolean
@@ -139,7 +139,7 @@ DECLARE
   known twinbox_database;
   signs text[];
 BEGIN
-  -- The constraint does not exist while a dump is being loaded, so this fails until then.
+  -- While a dump is being loaded, the primary key does not exist yet, so the insert fails until the load is complete.
   INSERT INTO twinbox_database DEFAULT VALUES ON CONFLICT ON CONSTRAINT twinbox_database_pkey DO NOTHING;
   SELECT * INTO known FROM twinbox_database FOR UPDATE;
   signs := array_remove(ARRAY[
@@ -147,23 +147,24 @@ BEGIN
     CASE WHEN here.timeline <> known.timeline THEN 'timeline' END,
     nullif(finding, 'lost nothing')], NULL);
   IF signs <> '{}' THEN
-    -- If nothing else had given it away, a new process may have worked here since.
+    -- If the server itself shows no sign of the restore, a new process may have advanced active_at since. So estimate the time of the backup
+    -- from the last heartbeat of the process that reports the loss.
     IF known.held_at IS NULL AND signs <@ ARRAY['lost work', 'lost heartbeat', 'operator'] THEN
       known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
     END IF;
     known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
-    -- Each of the processes reports the same loss.
+    -- Every process reports the same loss, so keep the hold's start time unless the database has been copied or recovered again.
     known.held_at := CASE WHEN known.held_at IS NULL OR signs && ARRAY['copy', 'timeline'] THEN now() ELSE known.held_at END;
     known.released := '{}';
   END IF;
-  -- A process that has worked here until the end has found all its commits, so it was only a failover.
+  -- End the hold if a process that was active until the timeline changed has found all its commits, which proves a failover without loss.
   IF known.cause = 'timeline' AND finding = 'lost nothing' AND seen BETWEEN known.active_at - interval '15 seconds' AND known.held_at THEN
     known.held_at := NULL;
     known.cause := NULL;
   END IF;
   UPDATE twinbox_database
   SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
-      -- Otherwise a new instance that was found by another sign would be held a second time.
+      -- If the caller that starts a hold does not know the instance, forget the recorded one, so that a new instance causes no second hold.
       instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
       active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
   RETURN known.held_at IS NOT NULL;
@@ -171,7 +172,7 @@ END
 $$;
 
 -- ==== twinbox_choices
--- A step of twinbox_resolve. How to write each reading of an ambiguous id.
+-- Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.
 
 CREATE OR REPLACE FUNCTION twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean)
 RETURNS text
@@ -186,7 +187,7 @@ AS $$
   SELECT 'Write ' || string_agg(
     CASE
       WHEN kind = 'event' AND (of_kind > 1 OR value <> id) THEN event
-      -- With its prefix in lower case, it is another message's key.
+      -- Suggest the prefix in upper case, because the same text with a lower-case prefix is another message's key.
       WHEN value <> id THEN upper(kind) || ':' || value
       ELSE kind || ':' || value
     END || ' for ' || CASE
@@ -199,8 +200,8 @@ AS $$
 $$;
 
 -- ==== twinbox_consumers
--- The caller's own consumer, and those whose consume or maintain has run for the topic in this database. key_parts is
--- their twinbox.consume.key, or NULL if that is not certain.
+-- Returns the caller's own consumer, and all consumers whose consume or maintain has run for the topic in this database. key_parts is each
+-- consumer's twinbox.consume.key, or NULL if none or several are recorded.
 
 CREATE OR REPLACE FUNCTION twinbox_consumers(topic text, own text, own_key_parts text)
 RETURNS TABLE (consumer text, key_parts text)
@@ -218,8 +219,8 @@ AS $$
 $$;
 
 -- ==== twinbox_copies
--- The events from BigQuery that a topic has with the same payload as another topic of the consumer, and that the consumer
--- would take for new ones.
+-- Returns the events that a consumer would apply a second time after a topic is renamed: events from BigQuery in the new topic that have the
+-- same payload as an event in another of the consumer's topics.
 
 CREATE OR REPLACE FUNCTION twinbox_copies(its_consumer text, new_topic text)
 RETURNS SETOF uuid
@@ -245,7 +246,7 @@ BEGIN
       AND source IN (SELECT source FROM produce_watermark)
       AND payload_hash IN (
         SELECT payload_hash FROM sent WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
-      -- A key from the payload stays the same.
+      -- A consumer whose message key comes from the payload recognises the copies, because renaming the topic does not change that key.
       AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
   )
   SELECT DISTINCT event
@@ -255,8 +256,8 @@ END
 $$;
 
 -- ==== twinbox_end_hold
--- Ends the hold that began at this time, for all or for one consumer. The last of those that ran at the backup or later
--- ends it for all.
+-- Ends the hold that began at the given time, for one consumer or, if its_consumer is NULL, for the whole database. The whole hold also ends
+-- once every consumer that has run since the backup is released.
 
 CREATE OR REPLACE FUNCTION twinbox_end_hold(began timestamptz, its_consumer text, reason text)
 RETURNS bigint
@@ -278,14 +279,14 @@ END
 $$;
 
 -- ==== twinbox_erase
--- Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
--- Their ids stay, so those that have not taken effect never do.
+-- Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table. Their ids are kept, so
+-- that an erased message is never applied afterwards.
 
 CREATE OR REPLACE FUNCTION twinbox_erase(its_topic text, its_source text, its_consumer text, key_parts text, ids text[], reason text)
 RETURNS TABLE (id text, result text)
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
--- The statistics may be from a time when the tables were empty.
+-- Force index scans, because the planner's statistics may date from a time when the tables were empty.
 SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
@@ -315,7 +316,7 @@ END
 $$;
 
 -- ==== twinbox_erase
--- The same with the consumer's recorded key, as 0.5.0 calls it.
+-- Calls twinbox_erase with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
 
 CREATE OR REPLACE FUNCTION twinbox_erase(its_topic text, its_consumer text, ids text[], reason text)
 RETURNS TABLE (id text, result text)
@@ -323,7 +324,7 @@ LANGUAGE sql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
-  -- 0.5.0 adds the message key of each event that it was given.
+  -- Version 0.5.0 adds each event's message key to the ids. Prefix numeric keys with "key:", so that they are not read as ids of stored messages.
   WITH added AS (
     SELECT key
     FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(SELECT twinbox_uuid(unnest(ids))))
@@ -335,7 +336,7 @@ AS $$
 $$;
 
 -- ==== twinbox_erase_one
--- A step of twinbox_erase.
+-- Erases the events and messages that one id names, for twinbox_erase. Returns a result for the operator, and the ids for the audit trail.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[])
 LANGUAGE plpgsql
@@ -357,7 +358,7 @@ BEGIN
   SELECT array_agg(consumer ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(key ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(stored) FILTER (WHERE key IS NULL AND stored IS NOT NULL),
-         -- Erasing a key that has not arrived leaves a row without a message id.
+         -- A row without a message id does not count as received, because it comes from erasing a message that had not arrived.
          bool_or(consumer = its_consumer AND coalesce((SELECT message_id <> '' FROM transactional_inbox_dead_letter WHERE id = stored), inbox_knows(consumer, key))),
          array_agg(key) FILTER (WHERE consumer = its_consumer AND key IS NOT NULL),
          min(consumer) FILTER (WHERE consumer <> its_consumer AND (key IS NOT NULL OR stored IS NOT NULL))
@@ -381,7 +382,7 @@ BEGIN
     INSERT INTO twinbox_erased
     SELECT * FROM jsonb_to_recordset(copies) AS c (event uuid, consumer text, key text) WHERE key <> CAST(event AS text)
     ON CONFLICT DO NOTHING;
-    -- inbox-history leaves out the events whose ids are in the audit trail.
+    -- Always put the event ids into the audit trail, because inbox-history looks there to leave out erased events.
     erased := CAST(events AS text[])
               || ARRAY(SELECT unnest(coalesce(own_keys, CAST(keyless AS text[]))) EXCEPT SELECT unnest(CAST(events AS text[])));
     result := twinbox_erase_result(its_consumer, key_parts, events, owner IS NOT NULL, received, own_keys);
@@ -390,24 +391,24 @@ END
 $$;
 
 -- ==== twinbox_erase_plan
--- A step of twinbox_erase. The events that each id names, and their keys and stored messages for each consumer.
+-- Lists what twinbox_erase has to erase: the events that each id names, and each consumer's message keys and stored messages for them.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[])
 RETURNS TABLE (given text, name text, events uuid[], copies jsonb)
 LANGUAGE sql
 STABLE
--- PostgreSQL cannot know how long the list is.
+-- Avoid nested loops, because PostgreSQL cannot estimate how long the list of ids is.
 SET enable_nestloop TO off
 AS $$
   WITH named AS MATERIALIZED (
     SELECT given, kind, key, stored,
-           -- A rejected row has an id of its own, and stands for the event that it becomes when it is corrected.
+           -- Replace the id of a rejected row with the id of the event that the row would become once it is corrected.
            coalesce((SELECT outbox_event_id(topic_name, source, event_key) FROM produce_reject WHERE id = event AND btrim(event_key) <> ''), event) AS event,
            CASE WHEN kind = 'event' AND is_known AND twinbox_uuid(value) IS NULL THEN CAST(event AS text) ELSE given END AS name
     FROM twinbox_resolve(its_topic, its_source, its_consumer, own_key_parts, ids, true)
     WHERE kind <> 'stored' OR (SELECT consumer FROM transactional_inbox_dead_letter WHERE id = stored) = its_consumer
   ),
-  -- An event's id means the same for every consumer. Other keys do so only within the topic.
+  -- Search all consumers by event id, but only the topic's consumers by a custom message key, which may mean something else in another topic.
   consumer AS MATERIALIZED (
     SELECT name, coalesce(CASE WHEN name = its_consumer THEN own_key_parts WHEN its_topic <> '' THEN c.key_parts END, 'attributes.outbox_id') AS key_parts
     FROM (SELECT consumer FROM transactional_inbox_dead_letter
@@ -430,7 +431,7 @@ AS $$
 $$;
 
 -- ==== twinbox_erase_result
--- A step of twinbox_erase. Says what is gone, and what may be left.
+-- Returns the text that tells an operator what twinbox_erase has erased, and what may be left.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_result(its_consumer text, key_parts text, events uuid[], in_outbox boolean, received boolean, keys text[])
 RETURNS text
@@ -439,7 +440,7 @@ STABLE
 AS $$
   SELECT CASE
     WHEN in_outbox AND its_consumer <> '' AND keys IS NULL AND EXISTS (SELECT FROM pubsub_outbox_done WHERE id = ANY (events) AND message_id IS NOT NULL)
-      THEN 'erased, but not blocked, because its message key is unknown. If it may still arrive, erase key:KEY too'
+      THEN 'erased, but a later delivery would still be applied, because its message key is unknown. If it may still arrive, erase key:KEY too'
     WHEN in_outbox THEN 'erased'
     WHEN received AND events <> '{}'
       THEN format('erased here, but its outbox is in another database. Run erase --ids=%s there', array_to_string(events, ','))
@@ -447,15 +448,15 @@ AS $$
       THEN 'erased here, but no event in this outbox has its key. If an outbox in another database or BigQuery has the event, erase it by its id or event key'
     WHEN received THEN 'erased'
     WHEN key_parts <> 'attributes.outbox_id'
-      THEN 'not found; it will have no effect if this is its message key. If the outbox is in another database, erase the event there'
-    WHEN events <> '{}' THEN 'not found; it will have no effect if it arrives'
-    ELSE 'not found; it will have no effect if this is its message key'
+      THEN 'not found; it will not be applied if this is its message key. If the outbox is in another database, erase the event there'
+    WHEN events <> '{}' THEN 'not found; it will not be applied if it arrives'
+    ELSE 'not found; it will not be applied if this is its message key'
   END
 $$;
 
 -- ==== twinbox_error_kind
--- A hash of what errors of one cause have in common: the line of the route, the status or host of a call, and the text without
--- ids, numbers and times.
+-- Hashes an error to find its group of failures. The hash covers the route's line, a call's status or host, and the text without ids, numbers
+-- and times. Do not reword the phrases (see ErrorProtocolTest).
 
 CREATE OR REPLACE FUNCTION twinbox_error_kind(error text)
 RETURNS bigint
@@ -468,7 +469,7 @@ RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
 
 -- ==== twinbox_event_name
--- The event key of an event or a stored message and, if the operation may show attributes, its type.
+-- Returns the event key of an event or a stored message. Also returns its attribute "type", if the operation may show attributes.
 
 CREATE OR REPLACE FUNCTION twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text)
 LANGUAGE sql
@@ -486,7 +487,7 @@ AS $$
 $$;
 
 -- ==== twinbox_extend_doubt
--- Moves the end of a restore's doubt from until to the present plus a margin, and returns the new end.
+-- Extends the time range in which a restore puts events in doubt, so that it ends now plus a margin, and returns the new end.
 
 CREATE OR REPLACE FUNCTION twinbox_extend_doubt(until timestamptz, margin interval)
 RETURNS timestamptz
@@ -494,7 +495,7 @@ LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  -- A dispatch of 0.7.0 does not add the attribute by itself.
+  -- Store the attribute outbox_doubt with the events, because a dispatcher of version 0.7.0 does not add it when it publishes them.
   UPDATE pubsub_outbox
   SET attributes = attributes || outbox_doubt(backup)
   FROM twinbox_restore
@@ -503,7 +504,8 @@ AS $$
 $$;
 
 -- ==== twinbox_has_run
--- Whether this database has any trace of a consumer (inbox) or a topic (outbox). Every database has the tables of both.
+-- Returns whether a consumer (side "inbox") or a topic (side "outbox") has any rows in this database. The tables alone prove nothing, because
+-- every database has them all.
 
 CREATE OR REPLACE FUNCTION twinbox_has_run(side text, its_name text)
 RETURNS boolean
@@ -541,7 +543,7 @@ AS $$
 $$;
 
 -- ==== twinbox_is_held
--- Whether a consumer is held, or is about to be, because a dump was restored since the last check.
+-- Returns whether the database is on hold for a consumer, or is about to be because a dump was restored since the last check.
 
 CREATE OR REPLACE FUNCTION twinbox_is_held(its_consumer text)
 RETURNS boolean
@@ -555,12 +557,12 @@ END
 $$;
 
 -- ==== twinbox_lock_with_retries
--- For migrations. Tries LOCK statements again and again, because services queue up behind one that waits.
+-- Takes locks for a migration in many short attempts, because a LOCK statement that waits blocks the queries of services behind it.
 
 CREATE OR REPLACE FUNCTION twinbox_lock_with_retries(lock_statement text)
 RETURNS void
 LANGUAGE plpgsql
--- Three such waits end before PostgreSQL looks for a deadlock, and fails a service's transaction.
+-- The timeout is so short that even three lock waits end before PostgreSQL checks for deadlocks, which could abort a service's transaction.
 SET lock_timeout TO '250ms'
 AS $$
 DECLARE
@@ -599,7 +601,7 @@ END
 $$;
 
 -- ==== twinbox_pause_name
--- Returns the name that an operator means. A misspelled one is an error, because it would pause nothing.
+-- Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would pause nothing.
 
 CREATE OR REPLACE FUNCTION twinbox_pause_name(part text, name text, topic text, consumer text)
 RETURNS text
@@ -627,8 +629,8 @@ END
 $$;
 
 -- ==== twinbox_progress
--- How far an event has come for one consumer, given its id, its key in the inbox and its stored message, as far as it has
--- them.
+-- Returns how far an event has progressed towards one consumer, with advice if it has failed. The event id, the message key and the id of the
+-- stored message may each be NULL.
 
 CREATE OR REPLACE FUNCTION twinbox_progress(event uuid, its_consumer text, its_key text, stored bigint)
 RETURNS TABLE (state text, waits_for text, emitted_at timestamptz, applied_at timestamptz, ordering_key text, published_at timestamptz,
@@ -671,7 +673,7 @@ AS $$
 $$;
 
 -- ==== twinbox_read_as_event
--- A step of twinbox_readings.
+-- Interprets each of an operator's ids as an event id or an event key, for twinbox_readings.
 
 CREATE OR REPLACE FUNCTION twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[])
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -681,7 +683,7 @@ AS $$
   WITH spelling AS MATERIALIZED (
     SELECT * FROM twinbox_spellings(ids)
   ),
-  -- A consumer's settings may lack the source.
+  -- Try all known sources of the topic, because a consumer's settings may not name the source.
   source (name) AS (
     SELECT its_source UNION SELECT 'service' UNION SELECT source FROM produce_watermark WHERE topic_name = topic
   ),
@@ -711,7 +713,7 @@ AS $$
 $$;
 
 -- ==== twinbox_read_as_message
--- A step of twinbox_readings.
+-- Interprets each of an operator's ids as a message key or the id of a stored message, for twinbox_readings.
 
 CREATE OR REPLACE FUNCTION twinbox_read_as_message(topic text, its_consumer text, key_parts text, ids text[], read_payloads boolean)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -723,7 +725,8 @@ AS $$
            coalesce(inbox_event_id(l.attributes),
                     CASE WHEN key_parts = 'attributes.outbox_id' OR outbox_origin(twinbox_uuid(m.key)) IS NOT NULL THEN twinbox_uuid(m.key) END) AS event,
            coalesce(l.consumer, its_consumer) AS consumer, m.key, coalesce(l.id, number) AS stored,
-           -- The row is deleted when its message takes effect. Its id must not come to mean something else then.
+           -- Every id that a stored message has ever had counts as known, so that the id does not change its meaning once the message is applied
+           -- and deleted.
            l.id IS NOT NULL OR CASE kind
              WHEN 'key' THEN inbox_knows(its_consumer, value)
              ELSE number BETWEEN 1 AND (SELECT coalesce(pg_sequence_last_value(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id')), 0))
@@ -747,16 +750,16 @@ AS $$
 $$;
 
 -- ==== twinbox_readings
--- What each id names: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). It is ambiguous
--- if these are not the same. A reading can have several rows. If its_consumer is NULL, only events count. read_payloads
--- also finds the events of message keys, by a scan of the topic.
+-- Returns what each of an operator's ids can mean: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). An id is
+-- ambiguous if it names different things. One meaning can have several rows. If its_consumer is NULL, only events are searched. With
+-- read_payloads, a scan of the topic also finds the events of message keys.
 
 CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
 LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
--- PostgreSQL cannot know how long the list is, and the statistics may be from a time when the tables were empty.
+-- Avoid nested loops and table scans, because PostgreSQL cannot estimate the number of ids, and its statistics may date from empty tables.
 SET enable_nestloop TO off
 SET enable_seqscan TO off
 SET jit TO off
@@ -780,7 +783,7 @@ AS $$
             ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
           END
   ),
-  -- An id that names nothing is taken by its prefix or, without one, by its form.
+  -- If an id matches nothing, guess its kind from its prefix or, without a prefix, from its format.
   unknown AS (
     SELECT DISTINCT ON (given) *
     FROM reading AS r
@@ -797,7 +800,7 @@ AS $$
 $$;
 
 -- ==== twinbox_refuse
--- Fails with this message, which plain SQL cannot do.
+-- Raises an error with the given message, which a plain SQL statement cannot do.
 
 CREATE OR REPLACE FUNCTION twinbox_refuse(message text)
 RETURNS bigint
@@ -809,7 +812,7 @@ END
 $$;
 
 -- ==== twinbox_repairs
--- The operations that are safe for a failure, the usual one first, and how to choose.
+-- Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
 
 CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean)
 RETURNS TABLE (repairs text, advice text)
@@ -820,15 +823,15 @@ AS $$
   SELECT repairs, advice
   FROM (VALUES
     (1, state NOT IN ('dead', 'failing') OR state IS NULL, NULL, NULL),
-    (2, part = 'outbox' AND state = 'dead', 'outbox-replay, outbox-discard', 'Pub/Sub has rejected them too many times. Fix the cause, then replay them.'),
-    (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected them. They are sent again by themselves.'),
-    (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'They arrived without a key. Assign one and replay them, or discard those whose event is applied.'),
+    (2, part = 'outbox' AND state = 'dead', 'outbox-replay, outbox-discard', 'Pub/Sub has rejected these events too often. Fix the cause, and then replay the events.'),
+    (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected these events. They are retried automatically.'),
+    (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'These messages arrived without a message key. Assign one and replay them, or discard those whose event is applied.'),
     (5, state = 'failing' AND call_state IN ('unknown', 'unknown, partly done'), 'inbox-replay, call-answer',
-        'Their calls may have taken effect. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
+        'The calls of these messages may have been made. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
     (5, state = 'failing' AND call_state = 'not carried out', 'inbox-replay, call-repeat, inbox-discard',
-        'None of their calls was made, and they are retried automatically. A replay retries them now, unless their host is paused. To end such a pause early, restart consume. If the service repeats an old error for the idempotency key, use a new one.'),
-    (7, state = 'dead', 'inbox-replay, inbox-discard', 'The handler has failed too many times. Fix it or its data, then replay them.'),
-    (8, true, 'inbox-replay, inbox-discard', 'They are tried again by themselves, with growing pauses. A replay tries them now.')
+        'None of the calls of these messages was made, and they are retried automatically. A replay retries them now, unless their host is paused. To end such a pause early, restart consume. If the service repeats an old error for the idempotency key, use a new one.'),
+    (7, state = 'dead', 'inbox-replay, inbox-discard', 'These messages have failed too often. Fix the handler or its data, and then replay the messages.'),
+    (8, true, 'inbox-replay, inbox-discard', 'These messages are retried automatically, with a growing backoff. A replay retries them now.')
     UNION ALL
     SELECT 6, advice IS NOT NULL, repairs, advice FROM call_rule WHERE call_rule.state = call_state
   ) AS rule (n, applies, repairs, advice)
@@ -838,9 +841,9 @@ AS $$
 $$;
 
 -- ==== twinbox_repairs
--- The operations that are safe for a failure, given what transactional_inbox_call says about its call.
+-- Returns the repairs that are safe for a failure, given the flags of its call in transactional_inbox_call.
 
--- Only pods of 0.7.0 call this form.
+-- Only pods of 0.7.0 call this overload of twinbox_repairs.
 CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean)
 RETURNS TABLE (repairs text, advice text)
 LANGUAGE sql
@@ -852,7 +855,7 @@ AS $$
 $$;
 
 -- ==== twinbox_resolve
--- As twinbox_readings, but fails if an id is ambiguous.
+-- Returns the event or message that each of an operator's ids names, and fails if an id is ambiguous. See twinbox_readings.
 
 CREATE OR REPLACE FUNCTION twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -900,7 +903,7 @@ AS $$
 $$;
 
 -- ==== twinbox_server
--- Identifies the server and its timeline. Each is NULL if a managed service refuses to tell.
+-- Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to it.
 
 CREATE OR REPLACE FUNCTION twinbox_server(OUT server text, OUT timeline text)
 LANGUAGE plpgsql
@@ -910,14 +913,14 @@ BEGIN
     server := (pg_control_system()).system_identifier;
   EXCEPTION WHEN OTHERS THEN
   END;
-  -- pg_control_checkpoint() lags after a promotion.
+  -- Read the timeline from the WAL file's name, because pg_control_checkpoint() lags after a promotion.
   timeline := left(pg_walfile_name(pg_current_wal_lsn()), 8);
 EXCEPTION WHEN OTHERS THEN
 END
 $$;
 
 -- ==== twinbox_spellings
--- A step of twinbox_readings. What ids could mean, with their prefix and without.
+-- Lists the ways to parse each of an operator's ids: as a whole, or as a prefix (stored:, key: or event:) and a value.
 
 CREATE OR REPLACE FUNCTION twinbox_spellings(ids text[])
 RETURNS TABLE (given text, kind text, value text, number bigint)
@@ -932,7 +935,7 @@ AS $$
 $$;
 
 -- ==== twinbox_split
--- The parts of a list. Only NULL has none, so that a lone comma is not taken for no list, which may mean all.
+-- Splits a list at commas and line breaks. Only NULL gives no rows, so that a lone comma is not mistaken for a missing filter, which selects everything.
 
 CREATE OR REPLACE FUNCTION twinbox_split(ids text)
 RETURNS SETOF text
@@ -944,7 +947,7 @@ AS $$
 $$;
 
 -- ==== twinbox_tables
--- Identifies the database and its tables on this server. A restored dump has others.
+-- Returns the OIDs of the database and its inbox table. Restoring a dump changes them, which reveals the restore.
 
 CREATE OR REPLACE FUNCTION twinbox_tables()
 RETURNS text
@@ -958,7 +961,7 @@ END
 $$;
 
 -- ==== twinbox_text
--- A payload as text or, if it is not UTF-8, in hexadecimal.
+-- Returns a payload as text or, if it is not UTF-8, in hexadecimal.
 
 CREATE OR REPLACE FUNCTION twinbox_text(payload bytea)
 RETURNS text
@@ -973,7 +976,7 @@ END
 $$;
 
 -- ==== twinbox_topics
--- The topics that have events, a query or a consumer in this database.
+-- Returns the topics that have events, a query or a consumer in this database.
 
 CREATE OR REPLACE FUNCTION twinbox_topics()
 RETURNS SETOF text
@@ -984,7 +987,7 @@ AS $$
   WITH RECURSIVE emitted (topic) AS (
     SELECT '' COLLATE "C"
     UNION ALL
-    -- This takes one look into each index for each topic.
+    -- Jump to the next topic name, which takes one lookup in each index instead of a scan of all events.
     SELECT least((SELECT min(topic_name) FROM pubsub_outbox WHERE topic_name > topic), (SELECT min(topic_name) FROM pubsub_outbox_scheduled WHERE topic_name > topic))
     FROM emitted
     WHERE topic IS NOT NULL
@@ -996,7 +999,8 @@ AS $$
 $$;
 
 -- ==== twinbox_use_names
--- Returns the names of a process that differ from the recorded ones. If none does, records those that are new.
+-- Detects renames: returns the settings of a process, such as topic.name, that differ from their recorded values. If none differs, records the
+-- new settings.
 
 CREATE OR REPLACE FUNCTION twinbox_use_names(settings text[], users text[], names text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)
@@ -1021,7 +1025,7 @@ AS $$
 $$;
 
 -- ==== twinbox_uuid
--- The text as a UUID, or NULL if it is none.
+-- Converts a text to a UUID, or returns NULL if the text is not a UUID.
 
 CREATE OR REPLACE FUNCTION twinbox_uuid(id text)
 RETURNS uuid

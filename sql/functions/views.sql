@@ -2,8 +2,9 @@
 -- sql/schema/R__roles.sql sets who may read each view.
 
 -- ==== call_rule
--- The changes that call_decide allows in each state of a call, and the advice for a group and for one message. replay
--- includes replay:error, replay:id and replay:sql. A mixed group gets the advice with the highest caution.
+-- Lists, for each state of a call, the repairs that call_decide allows, the advice for a group of failures, and the next step for one message.
+-- Allowing "replay" also allows replay:error, replay:id and replay:sql. A group with mixed states gets the advice of the row with the highest
+-- "caution".
 
 CREATE OR REPLACE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
@@ -30,21 +31,21 @@ FROM (VALUES
 ) AS rule (caution, state, kind, allows)
 LEFT JOIN (VALUES
   ('untried', 'inbox-replay, inbox-discard',
-   'They have had no attempt. Their error says what to check. Replay those that should take effect, by their ids, and discard the others.',
+   'These messages have not been attempted. Their error says what to check. Replay those that should be applied, by their ids, and discard the others.',
    'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
   ('refused', 'inbox-replay, call-repeat, inbox-discard',
-   'No call of theirs has taken effect. Fix the cause and replay them. If the service repeats its error for the old idempotency key, use a new one.',
-   'dead letter whose call has had no effect. Run inbox-replay, call-repeat or inbox-discard'),
+   'None of the calls of these messages was made. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
+   'dead letter whose call was not made. Run inbox-replay, call-repeat or inbox-discard'),
   ('carried out', 'inbox-replay, call-answer',
-   'Their calls took effect, and their responses are stored. Fix the handler and replay them, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
-   'dead letter whose call took effect, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the answer, call-answer'),
-  ('in flight', NULL, 'Their calls are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
+   'The calls of these messages were made, and their responses are stored. Fix the handler and replay the messages, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
+   'dead letter whose call was made, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the response, call-answer'),
+  ('in flight', NULL, 'The calls of these messages are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
   ('unknown', 'call-answer, call-never-made, inbox-replay',
-   'Their calls may have taken effect. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if it has carried out no request of the call, and will not.',
-   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
+   'The calls of these messages may have been made. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if the service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
   ('unknown once', 'call-answer, call-never-made',
-   'Their calls may have taken effect, and are never repeated by themselves. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if it has carried out no request of the call.',
-   'dead letter whose call may have taken effect. Look at the service, then run call-answer or call-never-made'),
+   'The calls of these messages may have been made, and are never repeated automatically. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if the service has acted on no request of the call.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made'),
   ('partly done', 'inbox-replay, call-answer',
    'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer. But if you can fix its error, run inbox-replay, which uses the same keys'),
@@ -52,26 +53,26 @@ LEFT JOIN (VALUES
    'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
   ('settings', 'call-answer, call-never-made, call-same-account',
-   'Their calls may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'The calls of these messages may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
    'dead letter whose call may have been made with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
   ('settings, partly', 'call-answer, call-same-account',
    'A request of each call has succeeded with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
    'a request of its call has succeeded with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
   ('in doubt', 'call-answer',
-   'Their calls may have been made before a restore. call-settle settles them from the service''s records.',
+   'The calls of these messages may have been made before a restore. call-settle settles them from the service''s records.',
    'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
 ) AS advice (kind, repairs, advice, next_step) USING (kind);
 
 -- ==== inbox_call
--- The stored messages that have a key and are not discarded, each with the rule for its call.
+-- The stored messages that have a message key and are not discarded, each with the row of call_rule for the state of its call.
 
 CREATE OR REPLACE VIEW inbox_call AS
 SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
--- OFFSET has PostgreSQL look up one call at a time, whatever its statistics say after a restore.
+-- OFFSET 0 makes PostgreSQL look up one call at a time, even if its statistics are wrong after a restore.
 CROSS JOIN LATERAL (
   SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
-  -- Passing l itself into this subquery would read its payload.
+  -- Look the stored message up again, because passing the outer row into the subquery would read its payload.
   FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
@@ -81,7 +82,7 @@ JOIN call_rule AS rule USING (state)
 WHERE num_nulls(l.discarded_at) = 1 AND l.idempotency_key IS NOT NULL;
 
 -- ==== inbox_dead
--- Messages whose handler failed too many times, or that came without a key. replay: a consumer will try it again shortly.
+-- The dead letters, such as messages that have failed too often or arrived without a key. The column "replay" is true if a replay is pending.
 
 CREATE OR REPLACE VIEW inbox_dead AS
 SELECT id, consumer, idempotency_key AS key, last_dead_at AS dead_at, attempts, reason AS last_error, published_at, message_id, replay,
@@ -95,7 +96,7 @@ SELECT id, consumer, idempotency_key AS key, last_dead_at AS dead_at, attempts, 
 FROM transactional_inbox_dead_letter AS l
 WHERE discarded_at IS NULL
   AND due_at = 'infinity'
-  -- Another delivery may have taken effect while the dead letter was stored.
+  -- Leave out a dead letter if another delivery of the same message has been applied.
   AND NOT EXISTS (
     SELECT
     FROM transactional_inbox AS i
@@ -108,7 +109,7 @@ WHERE discarded_at IS NULL
 CREATE OR REPLACE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Pods of earlier versions count failures here. Nobody removes the row of a message that expired in Pub/Sub.
+-- Pods of earlier versions count failures in transactional_inbox_failure. Ignore old rows, which remain when a message expires in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -175,7 +176,7 @@ CREATE OR REPLACE VIEW produce_schedule AS
 SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
 FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
 WHERE schedule <> ''
-  -- A source that was removed is forgotten with its runs.
+  -- Hide a source that has not been seen for two days and has no recorded runs left, because it has been removed.
   AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
 
 -- ==== produce_watermark_status
@@ -253,12 +254,12 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The columns below have their names from the first version. Claims are locks now, which no view can show.
+       -- The remaining columns exist for compatibility with the first version. lock_id and locked_at are NULL, because claims are now row locks.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
        CASE WHEN done.message_id IS NOT NULL THEN done.done_at END AS completed_at,
-       -- When an event died is not recorded.
+       -- The time at which an event became dead is not recorded, so dead_at shows when the event was emitted.
        CASE WHEN queue.due_at = 'infinity' THEN event.created_at END AS dead_at,
        CASE WHEN done.discard_reason IS NOT NULL THEN done.done_at END AS discarded_at,
        CAST(NULL AS text) AS discarded_by
@@ -271,7 +272,7 @@ FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
 -- ==== reconcile_open
--- The differences that no later run has covered and found balanced, and that no operator has accepted.
+-- The differences that reconcile has found, unless a later run has found their time range balanced, or an operator has accepted them.
 
 CREATE OR REPLACE VIEW reconcile_open AS
 SELECT id, consumer, name, checked_at, since
@@ -282,7 +283,7 @@ WHERE result = 'different' AND accepted_at IS NULL
                     AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
 
 -- ==== twinbox_failure
--- Events and messages that are failing or dead. name is their topic or consumer. Those of a group have the same kind of
+-- Events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id have the same kind of
 -- error, and the same repairs.
 
 CREATE OR REPLACE VIEW twinbox_failure AS
@@ -293,19 +294,19 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
              CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
-             -- NULL instead of false, so that other groups keep their ids.
+             -- partly_done is NULL instead of false, so that it does not change the hashed group_id of other failures.
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
              END AS partly_done
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
-      -- The states dead and retrying, written so that PostgreSQL can estimate them.
+      -- Select the states 'dead' and 'retrying' by the table's columns, so that PostgreSQL can estimate the number of rows.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
-        -- As a join, PostgreSQL would expect this to leave one row, and choose plans that take minutes for a large group.
+        -- OFFSET 0 prevents an anti-join, for which PostgreSQL would expect one row, and choose plans that take minutes for a large group.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
-      -- When Pub/Sub rejected an event is not recorded.
+      -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.
       SELECT 'outbox', q.topic_name, CASE q.due_at WHEN 'infinity' THEN 'dead' ELSE 'failing' END, NULL,
              CAST(o.id AS text), seq, CAST(o.id AS text), q.ordering_key, q.attempts, q.last_error,
              twinbox_error_kind(coalesce(q.last_error, '')),
@@ -315,7 +316,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       WHERE q.attempts > 0 OR q.due_at = 'infinity') AS failure;
 
 -- ==== twinbox_hold
--- Has a row while the database is held: consume and dispatch begin nothing, because they could repeat or skip events.
+-- Has a row while the database is on hold. During a hold, consume and dispatch start no work, because they could repeat or skip events.
 
 CREATE OR REPLACE VIEW twinbox_hold AS
 SELECT held_at, active_at AS backup, cause, released,
@@ -331,8 +332,8 @@ FROM twinbox_database
 WHERE held_at IS NOT NULL;
 
 -- ==== twinbox_pause_status
--- Each pause, with how many processes have confirmed it, and those that have not. One that has been silent for a minute
--- counts as ended.
+-- Lists each pause, with the number of processes that have confirmed it, and the names of those that have not. A process without a heartbeat for
+-- a minute counts as stopped.
 
 CREATE OR REPLACE VIEW twinbox_pause_status AS
 SELECT part, name, paused_at, who, reason,

@@ -1,12 +1,12 @@
--- What each Twinbox role may do: what the statements of its route set need, and nothing more.
+-- Grants each Twinbox role the permissions that the statements of its route set need, and no others.
 --
--- Flyway runs this file whenever it has changed, and the migration job runs it each time: a dump may have left out the rights, or the
+-- Flyway runs this file whenever it has changed. The migration job runs it every time, because a dump may have left out the permissions, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V55. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V56. A generated migration updates this line, so that Flyway sets their search paths again.
 
--- Some functions act with the owner's rights: who may call outbox_put needs no right on a table, and an operator can change
--- nothing that is not written to twinbox_audit. pg_temp comes last, so that a caller's temporary table is never taken for ours.
+-- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
+-- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
 DO $$
 DECLARE
   has_roles CONSTANT boolean := to_regrole('twinbox_dispatch') IS NOT NULL;
@@ -27,7 +27,7 @@ BEGIN
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
-             -- The first version had a role for people who repair.
+             -- Include the role twinbox_operate if it exists. The first version of Twinbox had this role for operators.
              ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
            END
     FROM pg_proc AS p
@@ -47,7 +47,7 @@ BEGIN
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
   LOOP
     IF converts THEN
-      -- These forms of outbox_put and outbox_schedule call another one, which checks the caller's rights.
+      -- The converting overloads of outbox_put and outbox_schedule can be public, because the overload that they call checks permissions.
       EXECUTE format('ALTER FUNCTION %s SECURITY INVOKER RESET search_path', routine);
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO PUBLIC', routine);
     ELSE
@@ -58,7 +58,7 @@ BEGIN
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %s', routine, callers);
     END IF;
   END LOOP;
-  -- These act with the caller's rights, or grant none.
+  -- The following functions need only a fixed search path, because they run with the caller's permissions or give access to no data.
   FOR routine IN
     SELECT oid
     FROM pg_proc
@@ -73,7 +73,7 @@ BEGIN
 END
 $$;
 
--- It holds no data, and anybody may call the functions that give advice from it.
+-- The view call_rule is public, because it holds no user data, and anybody may call the functions that read their advice from it.
 GRANT SELECT ON call_rule TO PUBLIC;
 
 DO $$
@@ -116,7 +116,7 @@ BEGIN
   GRANT SELECT, INSERT, UPDATE, DELETE ON transactional_inbox_failure, transactional_inbox_call, transactional_inbox_dead_letter
     TO twinbox_consume;
 
-  -- Retention, operations and metrics
+  -- The role twinbox_maintain needs these tables for retention, operations and metrics.
   GRANT SELECT ON
     pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, pubsub_outbox_status, pubsub_outbox_backlog, outbox_dead, twinbox_audit,
     transactional_inbox, transactional_inbox_failure, transactional_inbox_call, transactional_inbox_dead_letter, inbox_dead, inbox_failing,
@@ -126,10 +126,10 @@ BEGIN
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
   GRANT UPDATE (examples) ON reconcile_result TO twinbox_maintain;
-  -- Locking a row takes an UPDATE right. This column is generated, so nobody can write it.
+  -- Locking a row requires an UPDATE permission, so grant it on payload_hash, a generated column that nobody can write.
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
 
-  -- People and tools that only look, such as KEDA. Payloads are not theirs to see.
+  -- The role twinbox_read is for read-only users and tools, such as KEDA. It must not see payloads.
   GRANT SELECT ON
     pubsub_outbox_queue, pubsub_outbox_status, pubsub_outbox_backlog, produce_watermark, produce_watermark_status, produce_run, twinbox_audit
     TO twinbox_read;
@@ -139,7 +139,7 @@ BEGIN
 END
 $$;
 
--- The nightly reconcile, whose role is optional. It reads no payloads or attributes, nor the errors of events and messages, which may quote them.
+-- The optional role twinbox_reconcile is for the nightly run. It cannot read payloads, attributes, or the errors that may quote them.
 DO $$
 BEGIN
   IF to_regrole('twinbox_reconcile') IS NULL THEN
@@ -164,7 +164,7 @@ BEGIN
   GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
   GRANT SELECT (id, consumer, key, state, call_state, replay, attempts, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
-  -- For preview
+  -- The command preview needs the following permissions.
   GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
   GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview, produce_try_names TO twinbox_reconcile;
 END
