@@ -122,7 +122,7 @@ class ErrorProtocolTest {
           """
           HttpFailure.java     | answered %d
           ObservedRequest.java | answered %d
-          Pace.java            | postponed, because %s
+          CallThrottle.java    | postponed, because %s
           RequestSequence.java | (host %s)
           """)
   void failuresWithDifferentStatusesOrHostsFormDifferentGroups(String file, String phrase)
