@@ -1,11 +1,11 @@
 -- Returns a problem and its remedy for each misconfiguration that could make this database lose messages or apply them twice.
 SELECT name || ' is off: a crash of the server could lose the effects of acknowledged messages' AS problem,
-       'Turn it on for this database and this user.' AS remedy
+       'Turn this setting on for this database and this user.' AS remedy
 FROM pg_settings
 WHERE name IN ('fsync', 'synchronous_commit')
   AND setting = 'off'
 UNION ALL
-SELECT 'transactional_inbox has no primary key: duplicates would take effect again',
+SELECT 'transactional_inbox has no primary key: duplicates would be applied again',
        'Restore the key that V2__inbox.sql defines.'
 WHERE NOT EXISTS (
   SELECT

@@ -1,4 +1,4 @@
--- Events that came again with the same event_key and another payload. The operation changed-rows lists the open ones.
+-- Counts changed rows, which have the event key of an earlier event but a different payload. The operation changed-rows lists them.
 -- @events     Events that were skipped in the last 24 hours, because their event key had already been emitted with a different payload
 -- @open_rows  Changed rows that no operator has accepted yet with the repair accept-changed
 SELECT topic,

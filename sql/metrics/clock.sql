@@ -1,4 +1,4 @@
--- What was queued or stored while the database's clock was ahead.
+-- Counts the events and messages that were written while the database's clock was ahead.
 -- @postponed  Events and stored messages whose next attempt is too far in the future, because the database's clock was set back
 SELECT (SELECT count(*) FROM pubsub_outbox_queue WHERE topic_name = :topic AND outbox_is_postponed(due_at))
        + (SELECT count(*) FROM transactional_inbox_dead_letter WHERE consumer = :consumer AND discarded_at IS NULL AND inbox_is_postponed(due_at))

@@ -1,4 +1,4 @@
--- Events that Pub/Sub has not accepted yet, for every topic in the database.
+-- Counts the events that have not been published yet, for every topic in the database.
 -- @events       Events that are not published yet, by state: due, waiting (for a retry) or dead
 -- @age_seconds  How long the oldest event has been due for publishing. Ignores dead events and events in backoff
 WITH queue AS (

@@ -1,4 +1,4 @@
--- The runs that read a source, and what they cost.
+-- Shows how the runs of each BigQuery query have ended, and what they cost.
 -- @last_success_timestamp_seconds  When the last successful run ended
 -- @watermark_timestamp_seconds     How far the source has been read
 -- @failing                         1 if the last run failed, otherwise 0

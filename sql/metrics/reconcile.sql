@@ -1,4 +1,4 @@
--- Whether the consumer's amounts are as expected. Groups are users' text, so none becomes a label.
+-- Shows whether reconcile has found the consumer's amounts balanced. Names of groups are user data, so they are not used as labels.
 -- @differing_groups            Rows of the totals, such as one customer's sum, whose amounts differ. A row is counted until a later reconcile finds its time range balanced, or an operator accepts the difference
 -- @failed                      1 if the last nightly reconcile failed with an error, or found events to repair in a folder without totals. Returns to 0 when any later reconcile reports Balanced or Different
 -- @balanced_timestamp_seconds  When a run of reconcile last balanced

@@ -1,4 +1,4 @@
--- Whether retention keeps up, for every topic in the database. For one without a maintain, the default retention counts.
+-- Shows whether payloads are deleted on time, for every topic in the database. A topic without a maintain process has the default retention.
 -- @overdue_seconds  How long ago the oldest payload should have been deleted
 WITH maintain AS (
   SELECT topic_name, consumer, retention FROM twinbox_retention

@@ -1,4 +1,4 @@
--- The events of outbox_schedule that are not in the outbox yet, for every topic in the database.
+-- Counts the scheduled events that have not been emitted yet, for every topic in the database.
 -- @events           Scheduled events, whether they are due or not
 -- @overdue_seconds  The longest time that a scheduled event has been due without being emitted yet
 SELECT topic, coalesce(events, 0) AS events,

@@ -1,4 +1,4 @@
--- What happened during the last minute.
+-- Counts the events that were published and applied during the last minute.
 -- @published  Events published during the last minute
 -- @applied    Messages applied during the last minute
 SELECT (SELECT count(*)

@@ -1,4 +1,4 @@
--- Accepts that the topic's changed rows were not sent. It covers all changed rows unless you pass ids, and it sends nothing. If a row
+-- Accepts that the topic's changed rows were not emitted. It covers all changed rows unless you pass ids, and it emits nothing. If a row
 -- changes again, it is reported again.
 -- @ids=    Only these rows: their event keys or event ids, separated by commas
 -- @reason  Why the consumers do not need the new payloads, or how they got them; kept in the audit trail

@@ -26,7 +26,7 @@ chosen AS (
 SELECT CASE
          WHEN share_response AND (several OR is_unknown) THEN call_answer_all(ids, :answer, :reason)
          WHEN several AND ids IS NOT NULL
-           THEN twinbox_refuse('Only calls with repeat-call=0s can share a response. Run call-answer for one message at a time. failure-group lists those of a group.')
+           THEN twinbox_refuse('Only calls with repeat-call=0s can share a response. Run call-answer for one message at a time. failure-group lists the messages of a group.')
          ELSE call_answer(ids[1], :answer, :reason)
        END AS requested,
        ARRAY(SELECT name FROM given) AS asked

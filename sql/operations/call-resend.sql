@@ -2,7 +2,7 @@
 -- the service did act on the first call, it will act twice.
 -- @id       The event's id, the message key, or the id of the stored message
 -- @refusal  Text that appears in the refusal, but never in a successful response. The stored response must contain this text
--- @reason   How you know that the call had no effect; kept in the audit trail
+-- @reason   How you know that the call was not made; kept in the audit trail
 WITH given AS (
   SELECT * FROM inbox_find(:topic, :source, :consumer, :key_parts, :id)
 )
@@ -11,14 +11,14 @@ SELECT CASE
          WHEN state = 'carried out' THEN twinbox_refuse('The stored response does not contain --refusal. Spaces and letter case count.')
          WHEN state = 'carried out, in use' THEN twinbox_refuse('An attempt is using the stored response. Try again when it has ended.')
          WHEN state = 'carried out, several requests'
-           THEN twinbox_refuse('This would repeat the earlier requests of the call, too. Make the refused one by hand, and run call-answer.')
+           THEN twinbox_refuse('This would repeat the earlier requests of the call, too. Send the refused request by hand, and run call-answer.')
          WHEN state LIKE 'unknown%' THEN twinbox_refuse('This call has no stored response. See docs/call-an-external-service.md#a-refusal-with-status-200.')
          ELSE 0
        END AS requested,
        ARRAY(SELECT name FROM given) AS asked
 FROM (SELECT min(state),
              CASE WHEN (SELECT count(*) FROM given) > 1 OR current_setting('twinbox.groups') <> ''
-                  THEN twinbox_refuse('Run call-resend for one message at a time. failure-group lists those of a group.')
+                  THEN twinbox_refuse('Run call-resend for one message at a time. failure-group lists the messages of a group.')
                   ELSE call_decide('resend', array_agg(id), :reason, ARRAY[CAST(:refusal AS text)]) END
       FROM inbox_call
       WHERE id = ANY (ARRAY(SELECT id FROM given)) AND :consumer IN (consumer, '')) AS repair (state, requested)

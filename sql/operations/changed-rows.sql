@@ -1,4 +1,4 @@
--- Lists the topic's changed rows that nobody has accepted, newest first. These rows were not sent, because an event with the same event_key
+-- Lists the topic's changed rows that nobody has accepted, newest first. These rows were not emitted, because an event with the same event_key
 -- and a different payload already exists. A row with refused_due_at was scheduled after its event had been cancelled or emitted.
 -- If no topic is selected, the list covers every topic.
 -- @limit=100  The maximum number of rows to show

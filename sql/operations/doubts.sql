@@ -1,5 +1,5 @@
 -- Counts the messages that are in doubt after a restore, for every consumer in this database, and says how to settle them.
-SELECT consumer, count(*) AS count, CASE WHEN has_call THEN 'their call may have been made' ELSE 'they may take effect twice or out of order' END AS doubt,
+SELECT consumer, count(*) AS count, CASE WHEN has_call THEN 'their call may have been made' ELSE 'they may be applied twice or out of order' END AS doubt,
        'TWINBOX_CONSUMER=' || consumer AS repair_with,
        CASE WHEN has_call THEN call_doubt_advice(consumer) || ' Then run: call-settle --made=FILE --others=make --consumer=' || consumer
             ELSE 'inbox-dead lists them. ' || min(advice) END AS advice
@@ -7,5 +7,5 @@ FROM inbox_call, LATERAL (SELECT state <> 'none, untried') AS kind (has_call)
 WHERE is_in_doubt
 GROUP BY consumer, has_call
 UNION ALL
-SELECT NULL, NULL, 'not known yet, because the database is held', NULL, advice FROM twinbox_hold
+SELECT NULL, NULL, 'not known yet, because the database is on hold', NULL, advice FROM twinbox_hold
 ORDER BY consumer, doubt

@@ -1,4 +1,4 @@
--- Says where events are: scheduled, waiting, published, applied, failing, dead, discarded or unknown.
+-- Shows the state of events: scheduled, unpublished, published, applied, failing, dead, discarded or unknown.
 -- @ids  Event ids (the attribute outbox_id), event keys, message keys or ids of stored messages, separated by commas
 SELECT wanted.id,
        CASE
@@ -12,8 +12,8 @@ SELECT wanted.id,
        END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, use --topic=' || s.topic_name ELSE '' END AS outbox,
        CASE
          WHEN l.state = 'discarded' THEN 'discarded' || CASE l.call_state
-           WHEN 'carried out' THEN ', but its call took effect'
-           WHEN 'unknown' THEN ', but its call may have taken effect'
+           WHEN 'carried out' THEN ', but its call was made'
+           WHEN 'unknown' THEN ', but its call may have been made'
            ELSE ''
          END
          WHEN i.consumer IS NOT NULL THEN 'applied'
@@ -21,7 +21,7 @@ SELECT wanted.id,
          WHEN :consumer = '' THEN 'unknown, because no consumer is selected. Add --consumer'
          WHEN wanted.is_stored_id THEN 'not stored. It has been applied, or the id is wrong'
          WHEN s.id IS NULL THEN 'nothing is known of this id'
-         WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Ask for its key (twinbox.consume.key)'
+         WHEN wanted.key IS NULL AND s.state = 'published' AND :key_parts <> 'attributes.outbox_id' THEN 'unknown. Pass its message key instead (twinbox.consume.key)'
          ELSE 'not received yet'
        END || CASE WHEN l.consumer <> nullif(:consumer, '') THEN '. To repair it, use --consumer=' || l.consumer ELSE '' END AS inbox,
        s.topic_name AS topic, s.state, s.created_at, s.done_at, s.last_error,
@@ -32,7 +32,7 @@ SELECT wanted.id,
         FROM transactional_inbox_dead_letter AS earlier
         WHERE earlier.consumer = l.consumer AND earlier.ordering_key = l.ordering_key
           AND earlier.id < l.id AND earlier.discarded_at IS NULL) AS waits_for,
-       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload' ELSE 'due time' END || ' came under its event_key, and was not sent. Send a correction under a new event_key, then run accept-changed'
+       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload' ELSE 'due time' END || ' was given for its event_key, and was not emitted. Emit a correction under a new event_key, then run accept-changed'
         FROM produce_changed
         WHERE id = s.id AND accepted_hash IS DISTINCT FROM payload_hash) AS changed
 FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,

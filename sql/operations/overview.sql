@@ -69,7 +69,7 @@ detailed (step, name, state, count, since, error, detail) AS (
   SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), CASE WHEN (s.name, s.state) = ('', 'balanced') THEN 'no faults' ELSE s.state END,
          nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
          CASE WHEN s.name = '' THEN CASE WHEN latest.result <> 'balanced' THEN latest.reason END
-              WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no verdict', latest.reason) END,
+              WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no final result', latest.reason) END,
          CASE WHEN s.name = '' THEN coalesce(nullif(v.reason, ''), 'The folder has no totals, so only its events are checked.')
               WHEN s.state = 'accepted' THEN format('A difference was accepted: %s. audit says by whom, and why.', reconcile_describe(latest.totals))
               ELSE initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))

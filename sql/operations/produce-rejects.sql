@@ -1,4 +1,4 @@
--- Lists the rows of the source that Pub/Sub would reject, with the reason, newest first.
+-- Lists the rejected rows, which the topic's query returned but which cannot become events. Shows the reason for each, newest first.
 -- @limit=100  The maximum number of rows to show
 SELECT event_key, reason, last_seen_at, count(*) OVER () AS rows_without_limit
 FROM produce_reject

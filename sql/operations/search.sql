@@ -76,7 +76,7 @@ SELECT coalesce(event_key, event_id) AS name, type,
        CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
        applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
        n.id AS stored_id, event_key,
-       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload came under the event_key %s, and was not sent. Send a correction'
+       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload was given for the event_key %s, and was not emitted. Emit a correction'
                            ELSE 'The event_key %s was used again after its event had been cancelled or emitted, which had no effect. Schedule the event' END
                       || ' under a new event_key, then run accept-changed.', event_key)
         FROM changed WHERE id = n.event) AS changed,

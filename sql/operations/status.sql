@@ -1,5 +1,5 @@
--- Shows the state of every topic and consumer in the database. It counts the events and messages that are waiting, failing, held back or
--- dead, and shows their most common errors. It also shows changed rows that were not sent, pauses, whether the database is on hold, and
+-- Shows the state of every topic and consumer in the database. It counts the events and messages that are unpublished, failing, held back or
+-- dead, and shows their most common errors. It also shows changed rows that were not emitted, pauses, whether the database is on hold, and
 -- which consumers' amounts differ.
 WITH stuck (part, name, state, error) AS (
   SELECT 'outbox', topic_name, CASE WHEN due_at = 'infinity' THEN 'dead' WHEN due_at > now() THEN 'waiting' ELSE 'due' END, last_error

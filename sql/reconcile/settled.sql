@@ -44,9 +44,9 @@ SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
          WHEN :waiting > 0 THEN format('The consumer is down, has just come back, or is still applying old events. Events that wait for it: %s.', :waiting)
          WHEN (SELECT error IS NOT NULL FROM produce_run WHERE topic_name = :topic AND backfill = '' AND finished_at IS NOT NULL ORDER BY started_at DESC LIMIT 1)
            THEN 'The last run of produce has failed. Run the command produce-runs to see why.'
-         WHEN :moving > 0 THEN format('Events on their way: %s.', :moving)
+         WHEN :moving > 0 THEN format('Events in flight: %s.', :moving)
          WHEN :has_source THEN 'produce may not have read the newest rows yet.'
          ELSE 'The events of the newest rows may not have arrived yet.' END)
-       || CASE WHEN until > :from THEN to_char(until AT TIME ZONE 'UTC', '" Only rows from before "YYYY-MM-DD"T"HH24:MI:SS"Z have settled."')
-               ELSE ' No part of this span has settled.' END AS cause
+       || CASE WHEN until > :from THEN to_char(until AT TIME ZONE 'UTC', '" Only rows from before "YYYY-MM-DD"T"HH24:MI:SS"Z are final."')
+               ELSE ' No part of this time range is final yet.' END AS cause
 FROM settled, (SELECT :moving + :waiting = 0 AND reconcile_is_quiet()) AS database (is_quiet)

@@ -11,7 +11,7 @@ counted AS (
   GROUP BY state
 )
 SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
-       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its key, so a republish could make them take effect twice. See docs/runbook.md.'
+       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. See docs/runbook.md.'
             ELSE s.next_step END AS next_step,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]
             ELSE ARRAY(SELECT name FROM event WHERE state = s.state ORDER BY name LIMIT :limit) END AS names,

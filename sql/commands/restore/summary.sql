@@ -1,7 +1,7 @@
 -- Counts the consumer's restored messages by what happens to them next.
 SELECT count(*) AS messages,
        CASE
-         WHEN l.due_at IS DISTINCT FROM 'infinity' OR l.replay THEN 'take effect when consume starts'
+         WHEN l.due_at IS DISTINCT FROM 'infinity' OR l.replay THEN 'will be applied when consume starts'
          WHEN c.doubt = 'recent' THEN 'dead letters with a recent call, which may have been made'
          WHEN c.doubt = 'old' THEN 'dead letters whose call may have been made: look at the service'
          WHEN c.doubt = 'unclear' THEN 'dead letters whose call may have been made under another key, or waived: look at the service'

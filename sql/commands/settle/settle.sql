@@ -1,16 +1,16 @@
 -- Settles the calls in doubt as plan.sql has decided, in batches, and counts them by outcome.
 SELECT sum(calls) AS count, is_change, NOT is_change AND outcome <> 'keep' AS needs_more,
        CASE outcome
-         WHEN 'answer' THEN 'were made, and take effect with their response'
+         WHEN 'answer' THEN 'were made, and will be applied with their response'
          WHEN 'replace' THEN 'have failed with another response, and are tried again with the one in this file'
-         WHEN 'waive' THEN 'take effect without a call'
-         WHEN 'keep' THEN 'stay in doubt, because they are not in the file. --others decides about them'
+         WHEN 'waive' THEN 'will be applied without a call'
+         WHEN 'keep' THEN 'stay in doubt, because they are not in the file. Use --others to settle them'
          WHEN 'several rows' THEN 'stay in doubt, because the file has several rows for each. Keep the row whose response the handler expects'
          WHEN 'other suffix' THEN 'stay in doubt, because the suffix of their rows does not show a complete call. Pass the suffix of the last request in call.camel.yaml as --suffix, and those of other consumers as --foreign. For keys without a suffix, pass --foreign=none if another consumer has sent them, or --suffix=none if they are calls of this consumer. If a call is only partly done, make its other requests by hand, and add the last one to the file'
          WHEN 'in flight' THEN 'stay in doubt, because they began in the last 10 minutes. Try again later'
-         WHEN 'partly done' THEN 'stay in doubt, because a request of each has succeeded. Make the others by hand, and add the last one to the file'
+         WHEN 'partly done' THEN 'stay in doubt, because a request of each has succeeded. Send the other requests by hand, and add the last one to the file'
          WHEN 'unknown keys' THEN 'stay in doubt, because the file has keys that this consumer does not know. If such an event has come back under a new id, replace its key with the one that inbox-dead shows. If it follows from a call that you have just settled, keep the file, and run this again when its event has been emitted. If it has yet to come back for another reason, see docs/restore.md#rare-cases. Name the suffixes of other consumers with --foreign, or remove their rows. Also remove titles, and the rows of events that will not come back'
-         WHEN 'unclear' THEN 'stay in doubt, because they may have had another key, or a waiver. Find them at the service by their content, add those that were made to the file under their key in inbox-dead, and pass --others=make-all'
+         WHEN 'unclear' THEN 'stay in doubt, because they may have had another idempotency key, or may have been waived. Find them at the service by their content, add those that were made to the file under their key in inbox-dead, and pass --others=make-all'
          WHEN 'two accounts' THEN format(
            'stay in doubt. %s If it has them, or if the account is the same, confirm that with --complete-since and the time at which your export begins', call_settings_advice(:consumer))
          WHEN 'no proof' THEN format(

@@ -4,14 +4,15 @@ import { React, jolokiaService } from './lib.js';
 /** @typedef {Record<string, any>} Row */
 /** @typedef {Record<string, string>} Values */
 /** @typedef {{name: string, description: string, defaultValue: string | null}} Field */
-/** @typedef {{name: string, description: string, fields: Field[], forConsumer: boolean, refused: boolean}} Operation */
+/** @typedef {{column: string, when: Values, text: string}} StateName */
+/** @typedef {{name: string, description: string, fields: Field[], forConsumer: boolean, refused: boolean, builtIn: boolean, stateNames: StateName[]}} Operation */
 /** @typedef {{mbean: string, topic: string, consumer: string, viewOnly: boolean, showPayloads: boolean, operations: Operation[]}} Process */
 /** @typedef {{rows: Row[], notes: string[], changed: boolean, total: number | null, repair: {number: number, ids: string} | null}} Result */
 /** @typedef {{title: string, text: string}} Problem */
 /** @typedef {{result?: Result, problem?: Problem, at?: Date}} Answer */
 /** @typedef {{operation: string, ids: string, consumer: string, advice: string, holdsBack?: number, idempotencyKey?: string, asGroup?: boolean}} Repair */
 
-const NO_ANSWER = { title: 'Twinbox does not answer', text: 'It or its database is busy or has stopped, or your login has expired.' };
+const NO_ANSWER = { title: 'Twinbox is not responding', text: 'Twinbox or its database is busy or has stopped, or your login has expired.' };
 const LOGGED_OUT = { title: 'Your login has expired', text: 'Reload the page to log in again.' };
 
 /** The pause between polls is this multiple of the last query's duration, so that an open tab puts little load on a large database. */
@@ -35,17 +36,31 @@ export async function describe() {
 export const operationsOf = (processes) => [...new Map(processes.flatMap((process) => process.operations).map((one) => [one.name, one])).values()];
 
 /**
+ * Replaces the states in an operation's rows with the manual's names, which io.twinbox.operate.StateName lists.
+ * @type {(process: Process, operation: string, rows?: Row[]) => void}
+ */
+function nameStates(process, operation, rows = []) {
+  for (const { column, when, text } of process.operations.find(({ name }) => name === operation)?.stateNames ?? []) {
+    for (const row of rows) {
+      if (Object.entries(when).every(([name, value]) => row[name] === value)) row[column] = text;
+    }
+  }
+}
+
+/**
  * @param {Process[]} processes
  * @param {string} operation
  * @param {Values} values
  * @param {{consumer?: string, commit?: boolean}} options
  * @returns {Promise<Answer>}
  */
-export function run(processes, operation, values, { consumer = '', commit = false } = {}) {
+export async function run(processes, operation, values, { consumer = '', commit = false } = {}) {
   const able = processes.filter((process) => process.operations.some(({ name }) => name === operation));
-  const { mbean } = able.find((process) => process.consumer === consumer) ?? able[0];
+  const chosen = able.find((process) => process.consumer === consumer) ?? able[0];
   const unsure = commit ? ' The audit trail shows whether the change was made.' : '';
-  return read(jolokiaService.execute(mbean, 'run', [operation, JSON.stringify(values), consumer, commit]), operation, unsure);
+  const answer = await read(jolokiaService.execute(chosen.mbean, 'run', [operation, JSON.stringify(values), consumer, commit]), operation, unsure);
+  nameStates(chosen, operation, answer.result?.rows);
+  return answer;
 }
 
 /**
@@ -72,8 +87,11 @@ export const useRows = (operation, values = {}, seconds = 5) =>
   usePolling(JSON.stringify([operation, values]), (processes) => run(processes, operation, values), seconds);
 
 /** Polls the overview of every other topic in the database, and returns one row for each topic. */
-export const useOtherTopics = () =>
-  usePolling('other topics', ([{ mbean }]) => read(jolokiaService.execute(mbean, 'otherTopics', []), 'Reading the other topics'), 5);
+export const useOtherTopics = () => usePolling('other topics', async ([process]) => {
+  const answer = await read(jolokiaService.execute(process.mbean, 'otherTopics', []), 'Reading the other topics');
+  nameStates(process, 'overview', answer.result?.rows.flatMap((other) => other.facts));
+  return answer;
+}, 5);
 
 /**
  * Polls while the browser tab is visible. After an error, it keeps the rows of the last successful response.

@@ -9,7 +9,7 @@ import { RepairButtons } from './repair.js';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** @param {Row} row */
-const inOutbox = (row) => row.state.endsWith('in the outbox');
+const inOutbox = (row) => row.state === 'unpublished' || row.state.endsWith('in the outbox');
 
 export function Events() {
   const [query, setQuery] = router.useSearchParams();
@@ -89,10 +89,10 @@ function Progress({ row, isHere }) {
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')
           : row.waits_for ? step('Held back', null, 'warning') : step('Tried', row.applied_at),
         row.discarded_at ? step('Discarded', row.discarded_at, 'info') : step('Applied', row.applied_at)),
-      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for), ', an earlier event of its ordering key.'),
+      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for), ', an earlier event with the same ordering key.'),
       row.error && h('pre', null, row.error),
       row.next_attempt_at && h('p', null, `The next attempt is at ${utc(row.next_attempt_at)}.`),
-      row.call_state && h('p', null, `Its call is ${row.call_state}.`, row.idempotency_key && !row.at_most_once
+      row.call_state && h('p', null, `The state of its call: ${row.call_state}.`, row.idempotency_key && !row.at_most_once
         && h(React.Fragment, null, ' Its idempotency key is ', h('code', null, row.idempotency_key), ', plus any suffix that call.camel.yaml adds.')),
       row.repairs && !isHere && h('p', null, `To repair it, open the console of the topic ${row.topic}.`),
       row.repairs && isHere && h(RepairButtons, { failure: row, consumer: stored ? row.consumer : '', chosen: [stored ?? row.event] }),

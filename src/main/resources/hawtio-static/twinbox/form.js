@@ -1,7 +1,7 @@
 // The form that runs an operation. It shows a dry run, asks for a reason, commits, and then shows the outcome.
 import { Console, run, useRows } from './api.js';
 import { React, h, ui } from './lib.js';
-import { leftOut, loaded, number, problemAlert, rowsTable, stateLabel, storedId, viewOnly } from './parts.js';
+import { leftOut, loaded, number, plural, problemAlert, rowsTable, stateLabel, storedId, viewOnly } from './parts.js';
 
 /** @import {Answer, Field, Operation, Result, Values} from './api.js' */
 
@@ -43,6 +43,14 @@ const notes = (result) => result.notes.map((note, i) => h(ui.Alert, { key: i, va
 /** @param {Result} result */
 const figures = ({ rows }) => rows.length === 1 && Object.values(rows[0]).every((value) => typeof value === 'number')
   && Object.entries(rows[0]).map(([name, value]) => `${number(value)} ${name.replaceAll('_', ' ')}`).join(', ');
+
+/** @type {(operation: Operation, result: Result, committed?: boolean) => string} */
+function summary(operation, result, committed) {
+  const retried = operation.builtIn ? result.rows[0]?.requested : undefined;
+  return retried === undefined
+    ? [committed ? 'Committed' : 'Dry run', figures(result)].filter(Boolean).join(': ')
+    : `${plural(retried, 'message')} ${committed ? 'will' : 'would'} be tried again.`;
+}
 
 /** @param {Result} result */
 const rows = (result) => (result.rows.length ? rowsTable('Result', result.rows) : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
@@ -101,7 +109,7 @@ export function OperationForm({ operation, consumer, given = {}, danger, brief, 
         variant: committed && !result.repair ? 'success' : 'info', isInline: true, isLiveRegion: true,
         title: planned && !committed
           ? `This would ${planned.toLowerCase()}`
-          : `${committed ? 'Committed' : 'Dry run'}${figures(result) ? `: ${figures(result)}` : ''}`,
+          : summary(operation, result, committed),
       }, !committed && (asks ? 'Nothing has changed yet.' : 'There is nothing to commit.')),
       !brief && !((result.changed || reasonField) && figures(result)) && rows(result),
       leftOut(result),
@@ -135,5 +143,5 @@ export function Outcome({ repair }) {
     h('div', { className: 'twinbox-row', role: 'status' },
       counts.map((row) => h('span', { key: row.outcome }, stateLabel(row.outcome, `${number(row.count)} ${row.outcome}`)))),
     failed && h('pre', null, failed.error),
-    pending > 0 && h('p', { className: 'twinbox-subtle' }, 'Waiting for consume or dispatch, which carry on if you leave. The audit trail links to the outcome.')));
+    pending > 0 && h('p', { className: 'twinbox-subtle' }, 'Waiting for consume or dispatch, which continue if you leave this page. The audit trail links to the outcome.')));
 }

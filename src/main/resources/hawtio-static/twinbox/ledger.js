@@ -69,7 +69,7 @@ function balance(pair) {
   return h(React.Fragment, null,
     terms(totals.map((row) => [`${groupName(row, totals) || 'Total'} on both sides`,
       h('b', { className: 'twinbox-figure' }, aligned(row, row.postgres ? 'postgres' : source(row), totals))])),
-    terms([['Last balanced', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', number(pair.groups)]]),
+    terms([['Last balanced', ago(pair.checked_at)], ['Time range', span(pair)], ['Groups', number(pair.groups)]]),
     pair.reason && h('p', null, pair.reason));
 }
 
@@ -78,19 +78,19 @@ function difference(pair) {
   /** @type {Row[][]} */
   const [totals, examples] = [JSON.parse(pair.totals), JSON.parse(pair.examples).slice(0, SHOWN)];
   return h(React.Fragment, null,
-    terms([['Compared', ago(pair.checked_at)], ['Span', span(pair)], ['Groups', `${number(pair.differing)} of ${number(pair.groups)} differ`],
+    terms([['Compared', ago(pair.checked_at)], ['Time range', span(pair)], ['Groups', `${number(pair.differing)} of ${number(pair.groups)} differ`],
       ['Last balanced', ago(pair.balanced_at) ?? 'never']]),
     pair.reason && h('p', null, pair.reason),
     amounts('Total', totals, [...totals, ...examples]),
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
-      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They stand until a run that covers this span balances, or you ',
+      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They are reported until a run that covers this time range balances, or you ',
       link('operations', { run: 'reconcile-accept' }, 'accept them'), '.'));
 }
 
 /** @param {Row} pair */
 function whyNone({ state, later_at: at, later_result: result, later_reason: reason, unconfirmed_since: nightly }) {
-  if (at) return h(React.Fragment, null, 'The last run, ', ago(at), `, had no verdict (${result}).`, reason && errorText(reason));
+  if (at) return h(React.Fragment, null, 'The last run, ', ago(at), `, had no final result (${result}).`, reason && errorText(reason));
   if (state === 'overdue') return 'Check that the CronJob reconcile is deployed and not suspended, and read its log.';
   return state === 'not compared yet' && (nightly ? 'The first nightly run is still to come.' : 'Run the command reconcile to compare its amounts.');
 }
@@ -104,7 +104,7 @@ export function Ledgers({ facts }) {
     const actions = h(React.Fragment, null, link('operations', { run: 'reconcile-results' }, 'All results'), stateLabel(pair.state));
     return h(ui.Card, { key: name, isCompact: true, className: 'twinbox-card', 'data-health': facts.find((fact) => fact.name === name)?.health ?? 'ok' },
       h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
-        h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no verdict'}`),
+        h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no final result'}`),
         h('small', null, pair.unconfirmed_since ? 'Compared every night' : 'Compared on demand')),
       h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.name && pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
   }));
@@ -115,10 +115,10 @@ export function ChangedRows() {
   const total = result?.total ?? 0;
   return result && total > 0 && h(ui.Card, { isCompact: true, className: 'twinbox-card', 'data-health': 'needs repair' },
     h(ui.CardHeader, { actions: { actions: link('operations', { run: 'changed-rows' }, 'List all'), hasNoOffset: true } },
-      h(ui.CardTitle, { component: 'h2' }, `${plural(total, 'changed row')} ${total === 1 ? 'was' : 'were'} not sent`),
+      h(ui.CardTitle, { component: 'h2' }, `${plural(total, 'changed row')} ${total === 1 ? 'was' : 'were'} not emitted`),
       h('small', null, 'An event_key was used again with another payload or due time, which had no effect')),
     h(ui.CardBody, { className: 'twinbox-stack' },
       h('p', { className: 'twinbox-row twinbox-keys' },
         result.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key))), total > SHOWN && `and ${number(total - SHOWN)} more`),
-      h('p', null, 'If consumers need the change, send it under a new event_key. Then ', link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
+      h('p', null, 'If consumers need the change, emit it under a new event_key. Then ', link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
 }

@@ -37,7 +37,7 @@ export function Audit() {
   return h(React.Fragment, null,
     (repair || ids) && h(ui.Breadcrumb, null,
       h(ui.BreadcrumbItem, null, link('audit', {}, 'Audit trail')), h(ui.BreadcrumbItem, { isActive: true }, repair ? `Repair ${repair}` : ids)),
-    repair && h('p', null, 'What has become of its messages or events by now, perhaps after later repairs:'),
+    repair && h('p', null, 'The current state of the messages or events in this repair, which later repairs may have changed:'),
     repair ? h(Outcome, { key: repair, repair: Number(repair) }) : loaded(audit, (result) => (result.rows.length
       ? h(React.Fragment, null,
         rowsTable('Audit trail', result.rows, {
@@ -51,5 +51,5 @@ export function Audit() {
           Outcome: (row) => /^call_|box_(replay|republish)$/.test(row.action) && link('audit', { repair: row.repair }, 'Show'),
         }),
         leftOut(result))
-      : empty('No repairs yet', 'Each repair and each look at a payload in this database is listed here, with who and why.'))));
+      : empty('No repairs yet', 'This page lists who has made a repair or viewed a payload in this database, and why.'))));
 }

@@ -18,11 +18,14 @@ const TROUBLE = {
   'last run': 'no run for an hour',
   'last run failed': 'last run failed',
   'next run': 'a scheduled run is overdue',
-  different: 'amounts differ from BigQuery',
+  different: 'amounts differ from the source',
   overdue: 'not balanced for two nights',
   failed: 'reconcile failed',
   'nothing compared': 'reconcile found nothing to compare',
 };
+
+/** @param {string} state is `held` if a project has replaced the operation overview with its own copy */
+const isOnHold = (state) => state === 'on hold' || state === 'held';
 
 /** @type {(facts: Row[]) => string} */
 export const worst = (facts) => HEALTH.find((health) => facts.some((fact) => fact.health === health)) ?? 'ok';
@@ -32,8 +35,8 @@ function words({ step, name, state, count, since, detail }) {
   if (state === 'paused') {
     return { what: `Paused by ${detail}`, when: `${age(since)} ago` };
   }
-  if (state === 'held') {
-    return { what: 'Held', when: `for ${age(since)}` };
+  if (isOnHold(state)) {
+    return { what: 'On hold', when: `for ${age(since)}` };
   }
   if (state.startsWith('last run')) {
     return { what: state === 'last run' ? 'new in the last run' : 'new in the last run, which failed', when: `${age(since)} ago` };
@@ -42,7 +45,7 @@ function words({ step, name, state, count, since, detail }) {
     return { what: state, when: since ? `due at ${utc(since)}` : 'on demand' };
   }
   if (state === 'changed') {
-    return { what: 'changed, not sent', when: `last seen ${age(since)} ago` };
+    return { what: 'changed, not emitted', when: `last seen ${age(since)} ago` };
   }
   if (state === 'scheduled') {
     return { what: state, when: `the next at ${utc(since)}` };
@@ -50,7 +53,7 @@ function words({ step, name, state, count, since, detail }) {
   if (count === null) {
     return { what: `consume is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
   }
-  return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}on their way to ${name}` : state, when: `oldest ${age(since)}` };
+  return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}not received by ${name}` : state, when: `oldest ${age(since)}` };
 }
 
 /** @param {Row} fact */
@@ -61,7 +64,7 @@ function factItem(fact) {
     fact.count !== null && h('strong', null, number(fact.count), ' '),
     run ? link('operations', { run }, what) : /dead|failing|held back/.test(fact.state) ? link('failures', {}, what) : what,
     h('small', { title: fact.since && utc(fact.since) }, when),
-    fact.error && fact.state !== 'changed' && fact.state !== 'held' && errorText(fact.error));
+    fact.error && fact.state !== 'changed' && !isOnHold(fact.state) && errorText(fact.error));
 }
 
 /** @type {(title: string, subtitle: string, facts: Row[], idle: string, pausable?: {part: string, name: string}) => React.ReactNode} */
@@ -83,7 +86,7 @@ function summary(facts) {
   const place = (fact) => (fact.step === 'inbox' || fact.step === 'reconcile' ? fact.name : fact.step);
   /** @param {Row} fact */
   const text = ({ state, count }) => TROUBLE[state]
-    ?? (state === 'changed' ? `${plural(count, 'changed row')} not sent` : count ? `${number(count)} ${state}` : state);
+    ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : count ? `${number(count)} ${state}` : state);
   return [...new Set(trouble.map(place))]
     .map((name) => `${name}: ${trouble.filter((fact) => place(fact) === name).map(text).join(', ')}.`).join(' ');
 }
@@ -98,7 +101,7 @@ function headline(facts) {
   if (worst(trouble) === 'needs repair') {
     return pairs.some((fact) => fact.state === 'different') ? 'The ledger does not balance' : 'Something needs repair';
   }
-  return trouble.every((fact) => fact.step === 'reconcile') ? 'Events are flowing, but the ledger has no verdict'
+  return trouble.every((fact) => fact.step === 'reconcile') ? 'Events are flowing, but the ledger has no final result'
     : trouble.some((fact) => fact.state === 'paused') ? 'Something is paused' : 'Events are delayed';
 }
 
@@ -109,9 +112,9 @@ function headline(facts) {
  * @param {string[]} served the topics that this console can show
  */
 function verdict(facts, others, served) {
-  const hold = facts.find((fact) => fact.state === 'held');
+  const hold = facts.find((fact) => isOnHold(fact.state));
   if (hold) {
-    return h(ui.Alert, { variant: 'danger', isInline: true, title: 'The database is held, so no event is published or applied' }, `${hold.error}. ${hold.detail}.`);
+    return h(ui.Alert, { variant: 'danger', isInline: true, title: 'The database is on hold, so no event is published or applied' }, `${hold.error}. ${hold.detail}.`);
   }
   const rest = others.problem ? undefined : others.result?.rows;
   if (!rest && worst(facts) === 'ok') {
@@ -128,7 +131,7 @@ function verdict(facts, others, served) {
     actionLinks: facts.some((fact) => /dead|failing/.test(fact.state)) && link('failures', {}, 'Show the failures'),
   }, health !== 'ok' && h(React.Fragment, null, summary(facts), stuck.map(({ topic, facts: its }) => h('p', { key: topic },
     served.includes(topic) ? link('overview', { topic }, `Topic ${topic}`) : `Topic ${topic}`, ` — ${summary(its)}`,
-    !served.includes(topic) && ' Open the console of its own maintain.'))));
+    !served.includes(topic) && ' Open the console in the maintain pod of that topic.'))));
 }
 
 /** @param {{overview: Answer, others: Answer, topics: string[]}} props */

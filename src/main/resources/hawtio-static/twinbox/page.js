@@ -71,7 +71,7 @@ function Views({ topic, choose }) {
     const elsewhere = !topics.includes(name);
     return h(ui.ToggleGroupItem, {
       key: name, isSelected: name === topic, isDisabled: elsewhere, onChange: () => choose(name),
-      title: elsewhere ? 'Its own maintain serves its console' : undefined,
+      title: elsewhere ? 'This topic has its own console, in its maintain pod' : undefined,
       text: h(React.Fragment, null, name, ' ', state && stateLabel(state)),
     });
   });

@@ -53,7 +53,7 @@ export const empty = (title, text, status) =>
   h(ui.EmptyState, { titleText: title, headingLevel: 'h2', status }, h(ui.EmptyStateBody, null, text));
 
 /** Renders the notice that a read-only user sees in place of a button. */
-export const viewOnly = () => h(ui.Alert, { variant: 'info', isInline: true, isPlain: true, title: 'You may only look. Ask an operator to do this.' });
+export const viewOnly = () => h(ui.Alert, { variant: 'info', isInline: true, isPlain: true, title: 'You have read-only access. Ask an operator to do this.' });
 
 /** @type {(problem?: Problem, more?: ReactNode) => ReactNode} */
 export const problemAlert = (problem, more) =>
@@ -64,14 +64,14 @@ export const problemAlert = (problem, more) =>
  * @type {(answer: Answer, show: (result: Result) => ReactNode) => ReactNode}
  */
 export const loaded = ({ result, problem, at }, show) => h(React.Fragment, null,
-  problemAlert(problem, at && h('p', null, `What follows is from ${at.toISOString().slice(11, 19)} UTC. The page keeps trying.`)),
+  problemAlert(problem, at && h('p', null, `The data below is from ${at.toISOString().slice(11, 19)} UTC. The page keeps trying.`)),
   result
     ? h('div', { className: `twinbox-stack ${problem ? 'twinbox-stale' : ''}` }, show(result))
     : !problem && h(ui.Bullseye, null, h(ui.Spinner, { size: 'lg', 'aria-label': 'Loading' })));
 
 /** @param {Result} result */
 export const leftOut = ({ rows, total }) =>
-  total !== null && total > rows.length && h('p', { className: 'twinbox-subtle' }, `These are ${number(rows.length)} of ${number(total)}.`);
+  total !== null && total > rows.length && h('p', { className: 'twinbox-subtle' }, `Showing ${number(rows.length)} of ${number(total)}.`);
 
 /** @param {unknown} value */
 function cell(value) {

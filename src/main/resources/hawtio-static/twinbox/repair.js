@@ -74,10 +74,10 @@ export function RepairDialog({ repair, close }) {
       !isDone && h('p', null, operation.name.endsWith('replay') ? repair.advice : operation.description),
       !isDone && single && (repair.idempotencyKey
         ? h('p', null, 'Look up ', h('code', null, repair.idempotencyKey), ' at the service, plus any suffix that call.camel.yaml adds.')
-        : h('p', null, "The service knows no idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
+        : h('p', null, "The service does not support idempotency keys. Look for the call in the service's log, by its time and what it sent.")),
       repair.holdsBack
-        ? h('p', null, `They hold back ${number(repair.holdsBack)} more, which then follow in their order.`)
-        : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events of the same ordering key then go on without them.'),
+        ? h('p', null, `These ${noun(operation.name)}s hold back ${number(repair.holdsBack)} more, which will then follow in order.`)
+        : repair.holdsBack === undefined && verb === 'Discard' && h('p', null, 'Later events with the same ordering key will no longer be held back.'),
       h(OperationForm, {
         operation, danger, close, consumer: repair.consumer, done: () => setDone(true),
         action: (count) => `${verb} ${plural(count, noun(operation.name))}`,

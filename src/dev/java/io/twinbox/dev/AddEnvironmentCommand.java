@@ -59,7 +59,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     // The name twinbox is reserved, because deploy-twinbox would count as the first environment.
     if (!name.matches("(?!twinbox$)[a-z]([a-z0-9-]{0,19}[a-z0-9])?")) {
       throw new IllegalArgumentException(
-          "`%s` cannot be a name. Use up to 21 lower-case letters, digits and hyphens, such as staging."
+          "`%s` cannot be a name. Use up to 21 lower-case letters, digits and hyphens, such as staging. The name twinbox is reserved."
               .formatted(name));
     }
     first = new Environment(new SharedFiles(project).deployDir().normalize());

@@ -73,13 +73,13 @@ final class GrantCommand implements Callable<Integer> {
     try (AdminSession admin = new AdminSession(url)) {
       requireDatabase(environment, admin.database());
       admin.grantRoles(processes);
-      processes.forEach((user, process) -> done.add(user + " has the rights of " + process));
+      processes.forEach((user, process) -> done.add(user + " has the permissions of " + process));
       if (service != null) {
         // The Cloud Run service owns Twinbox's tables, but it still needs the process roles,
         // because business-grants.sql may grant permissions to those roles.
         List.of("migrate", "consume", "maintain", "reconcile")
             .forEach(process -> admin.grantRoles(Map.of(service, process)));
-        done.add(service + " has the rights of the service on Cloud Run");
+        done.add(service + " has the permissions of the service on Cloud Run");
       }
       for (Path file : createTables ? tables(folders) : List.<Path>of()) {
         done.add(admin.createTables(file));

@@ -113,7 +113,7 @@ public final class Backends implements AutoCloseable {
       throw e.getMessage().contains("already exists")
           ? new IllegalArgumentException(
               e.getMessage()
-                  + ". In this run, all consumers share one database. Rename it, or move it to a business-tables.sql in a folder above those that share it.",
+                  + ". In this run, all consumers share one database. Rename the object, or move it to a business-tables.sql in a folder above those that share it.",
               e)
           : e;
     }

@@ -106,7 +106,7 @@ public final class ProjectRun implements AutoCloseable {
       TimeUnit.SECONDS.sleep(1);
       restartIfEdited(edits);
     }
-    out.printf("Events are still moving after %d minutes.%n", ONCE_TIMEOUT.toMinutes());
+    out.printf("Events are still in flight after %d minutes.%n", ONCE_TIMEOUT.toMinutes());
     return 1;
   }
 

@@ -13,7 +13,7 @@ FROM inbox_message
 GROUP BY consumer
 HAVING bool_or(state = 'dead')
 UNION ALL
-SELECT format('Rows that the query of %s finds, but Pub/Sub would reject: %s. One reason: %s', topic_name, count(*), min(reason))
+SELECT format('Rows that the query of %s returns, but that cannot become events: %s. One reason: %s', topic_name, count(*), min(reason))
 FROM produce_reject
 GROUP BY topic_name
 UNION ALL

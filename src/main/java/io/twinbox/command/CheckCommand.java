@@ -89,6 +89,7 @@ final class CheckCommand implements Callable<Integer> {
     boolean passed = true;
     for (Path folder : folders) {
       String settings = folder.resolve("topic.properties").toString();
+      int earlierWarnings = remarks.warningCount();
       List<Object> mistakes = new ArrayList<>();
       ofProject.stream().filter(finding -> finding.file().equals(settings)).forEach(mistakes::add);
       boolean hasTables = !database && local != null && !Folders.tables(folder).isEmpty();
@@ -127,7 +128,7 @@ final class CheckCommand implements Callable<Integer> {
         mistakes.add(FolderFailure.describe(folder, e, environment));
       }
       if (mistakes.isEmpty()) {
-        out.printf("%s: no mistakes found%n", folder);
+        out.printf("%s: %s%n", folder, summary(remarks.warningCount() - earlierWarnings));
       }
       mistakes.forEach(out::println);
       passed &= mistakes.isEmpty();
@@ -137,6 +138,12 @@ final class CheckCommand implements Callable<Integer> {
       local.checkEnvironments(folders, remarks::warn, remarks::note);
     }
     return remarks.exitCode(passed);
+  }
+
+  private static String summary(int warnings) {
+    return warnings == 0
+        ? "no mistakes found"
+        : warnings + (warnings == 1 ? " warning" : " warnings");
   }
 
   private List<Finding> check(Path folder, TestDatabase tables, Consumer<Finding> warnings)

@@ -47,7 +47,7 @@ public final class NightlyReconcile {
         log.warn(
             "The nightly reconcile of {} {}. For details, run twinbox reconcile {}",
             consumer,
-            folder.needsRepair() ? "found something to repair" : "has no verdict",
+            folder.needsRepair() ? "found something to repair" : "has no final result",
             dir);
       } else {
         log.info("The nightly reconcile of {} found nothing to repair.", consumer);

@@ -11,6 +11,7 @@ import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
+import io.twinbox.operate.StateName;
 import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -192,7 +193,7 @@ final class OperationCommand implements Callable<Integer> {
     }
     if (result.total() != null && result.total() > result.rows().size()) {
       err.printf(
-          "These are %,d of %,d. --limit=%d shows all.%n",
+          "Showing %,d of %,d. --limit=%d shows all.%n",
           result.rows().size(), result.total(), result.total());
     }
     Optional.ofNullable(scope.note(result, arguments)).ifPresent(err::println);
@@ -201,7 +202,7 @@ final class OperationCommand implements Callable<Integer> {
     }
     if (underWay && (seconds == null || has(outcome, "pending"))) {
       err.printf(
-          "To see what becomes of them, run: %s outcome --repair=%d%s%n",
+          "To see the outcome of this repair, run: %s outcome --repair=%d%s%n",
           Shell.program(environment),
           result.repair().number(),
           databases.hasSeparateInbox() ? " --database=" + side : "");
@@ -280,6 +281,7 @@ final class OperationCommand implements Callable<Integer> {
 
   private void print(Result result) {
     PrintWriter err = spec.commandLine().getErr();
+    StateName.of(file).forEach(name -> result.rows().forEach(name::applyTo));
     // --json keeps the variable, which scripts pass to env.
     for (Map<String, Object> row : result.rows()) {
       if (row.get("repair_with") instanceof String variable) {

@@ -194,7 +194,7 @@ final class PreviewCommand implements Callable<Integer> {
     Long limit = environment.getProperty(EventLimit.SETTING, Long.class);
     if (from == null && limit != null && events > Math.max(limit, allowed)) {
       throw new IllegalStateException(
-          "produce would queue none of them, because %s.%n%s"
+          "produce would emit none of these events, because %s.%n%s"
               .formatted(
                   EventLimit.excess(events, limit, allowed),
                   EventLimit.remedy(Shell.program(environment), events, limit)));
@@ -202,7 +202,7 @@ final class PreviewCommand implements Callable<Integer> {
       long total = events + EventLimit.queued(jdbc, environment, from.toString(), until.toString());
       if (total > EventLimit.ofBackfill(environment)) {
         throw new IllegalStateException(
-            "The backfill would stop, because %s.%nIf they are right, run it with --max-events=%s"
+            "The backfill would stop, because %s.%nIf the events are correct, run it with --max-events=%s"
                 .formatted(EventLimit.excess(total, limit, 0), total));
       }
     }

@@ -128,7 +128,7 @@ final class PreviewReport {
     }
     printGroups(out);
     out.printf(
-        "%nNothing was queued. BigQuery billed %s bytes.%n",
+        "%nNothing was emitted. BigQuery billed %s bytes.%n",
         bytes == null ? "an unknown number of" : "%,d".formatted(bytes));
   }
 
@@ -170,7 +170,7 @@ final class PreviewReport {
       Table.print(out, rows);
     }
     if (groupCount > rows.size()) {
-      out.printf("These are %,d of %,d groups. --limit=%2$d shows all.%n", rows.size(), groupCount);
+      out.printf("Showing %,d of %,d groups. --limit=%2$d shows all.%n", rows.size(), groupCount);
     }
     notAdded.forEach(
         (field, events) ->

@@ -8,6 +8,7 @@ import io.twinbox.command.cli.Lines;
 import io.twinbox.command.reconcile.Amount;
 import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Comparison;
+import io.twinbox.operate.StateName;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
       out.printf("%nNot compared (no totals, and no events in this outbox and time range):%n");
       empty.forEach(folder -> out.println("  " + folder.dir));
     }
-    out.printf("%nVerdict: %s.%n", verdict(folders, isOpen));
+    out.printf("%nResult: %s.%n", verdict(folders, isOpen));
   }
 
   private static String verdict(List<ReconciledFolder> folders, boolean isOpen) {
@@ -66,7 +67,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void printStates(List<State> states) {
     for (State state : states) {
-      out.printf("%,12d  %s%n", state.events(), state.state());
+      out.printf("%,12d  %s%n", state.events(), StateName.inReconcile(state.state()));
       String indent = " ".repeat(14);
       long more = state.names().isEmpty() ? 0 : state.named() - state.names().size();
       String names =
@@ -107,7 +108,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
       out.println();
       printAmounts(differences.subList(0, Math.min(limit, differences.size())));
       if (differences.size() > limit) {
-        out.println("There are more. --csv=FILE writes all differences.");
+        out.println("There are more differences. --csv=FILE writes all of them.");
       }
     }
   }

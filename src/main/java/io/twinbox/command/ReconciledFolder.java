@@ -137,12 +137,12 @@ final class ReconciledFolder implements AutoCloseable {
       throws InterruptedException {
     if (isConsumer(settings) && !settled.is("has_outbox") && mayLackOutbox) {
       notes.add(
-          "No events were followed, because the outbox of this database has none of the topic.");
+          "No events were followed, because the outbox of this database has no events of this topic.");
       openSince = Instant.MAX;
       return;
     } else if (isConsumer(settings) && hasOwnKey(settings)) {
       notes.add(
-          "Events were followed only as far as Pub/Sub, because the consumer has a key of its own.");
+          "Events were followed only as far as Pub/Sub, because the consumer has a custom message key.");
       settled.facts().addValue("consumer", "");
     }
     Reconciliation reconciliation = new Reconciliation(outbox, inbox);
@@ -162,11 +162,11 @@ final class ReconciledFolder implements AutoCloseable {
     if (Folders.hasQuery(dir) && read.rows() == 0) {
       readNothing = !states.isEmpty();
       notes.add(
-          "No events were compared with BigQuery, because query.sql returns no rows for this span%s. If its watermarks are ids, set --from=1970-01-01."
+          "No events were compared with BigQuery, because query.sql returns no rows for this time range%s. If the query computes its watermark from an id instead of a time, set --from=1970-01-01."
               .formatted(readNothing ? ", although the topic has events in that time" : ""));
     }
     if (states.isEmpty()) {
-      notes.add("No events were compared, because this span has none.");
+      notes.add("There are no events in this time range.");
     }
   }
 
@@ -189,7 +189,7 @@ final class ReconciledFolder implements AutoCloseable {
         || path.stream().anyMatch(f -> f.openSince.isBefore(balance.until()))) {
       return "Events in this time range may still be applied. Repair the events that reconcile reports, and run it again.";
     } else if (settled.is("has_source") && path.stream().noneMatch(f -> f.reads(topic))) {
-      return "Rows may not have been sent yet. Run reconcile on the folder that has the topic's query.sql.";
+      return "Rows may not have been emitted yet. Run reconcile on the folder that has the topic's query.sql.";
     } else if (!scheduled.isEmpty()) {
       return "Scheduled events may still add some of these amounts to the ledger. If you are sure that they cannot, add --ignore-scheduled="
           + scheduled;

@@ -79,7 +79,7 @@ public final class Edition {
     return unlessSet(
         Folders.hasQuery(TopicSettings.folder(settings)),
         settings,
-        "The first run of produce would send every row that the table has ever had",
+        "The first run of produce would emit every row that the table has ever had",
         "Set twinbox.produce.from to the time of the first row that should become an event, such as 2026-01-01T00:00:00Z. If produce has run already, keep the default, 1970-01-01T00:00:00Z: a later time can skip rows that it has not read yet.",
         "twinbox.produce.from",
         "twinbox.produce.first-watermark");

@@ -114,7 +114,7 @@ final class Delivery implements SafeCopyProperty {
   RetryException notInTurn() {
     return new RetryException(
         Retry.IN_TURN,
-        "An earlier message with ordering key '%s' has not taken effect".formatted(waitsFor()));
+        "An earlier message with ordering key '%s' has not been applied yet".formatted(waitsFor()));
   }
 
   /**

@@ -52,7 +52,8 @@ class Doubts {
    */
   void requireNoHold(Delivery delivery) {
     if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {
-      throw new RetryException(Retry.IN_TURN, "The database is held, so work that had begun waits");
+      throw new RetryException(
+          Retry.IN_TURN, "The database is on hold, so this message has to wait");
     }
   }
 

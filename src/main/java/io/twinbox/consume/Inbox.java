@@ -264,6 +264,6 @@ public class Inbox extends ServiceSupport implements IdempotentRepository {
   @Override
   public void clear() {
     throw new UnsupportedOperationException(
-        "Without its keys the inbox would let every redelivered message take effect again.");
+        "Without its keys the inbox would let every redelivered message be applied again.");
   }
 }

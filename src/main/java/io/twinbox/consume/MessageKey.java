@@ -91,10 +91,10 @@ public class MessageKey implements Expression {
   /** Returns the error text for a message that has no usable key. */
   public String requirement() {
     if (attribute != null) {
-      return "The message's attribute '%s' must be its idempotency key: 1 to %d bytes, not blank, without NUL"
+      return "The message's attribute '%s' must contain its message key: 1 to %d bytes, not blank, without NUL"
           .formatted(attribute, MAX_BYTES);
     }
-    return "The message needs %s as its idempotency key (twinbox.consume.key): %s, without NUL%s"
+    return "The message needs %s as its message key (twinbox.consume.key): %s, without NUL%s"
         .formatted(
             String.join(" and ", parts),
             parts.size() == 1 ? "1 to %d bytes, not blank".formatted(MAX_BYTES) : "none blank",

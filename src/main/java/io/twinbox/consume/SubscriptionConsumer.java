@@ -134,7 +134,7 @@ public class SubscriptionConsumer extends DefaultConsumer {
   private void warnOfIgnoredOrder() {
     if (properties.keepOrder() && !hasWarnedOfOrder.getAndSet(true)) {
       log.warn(
-          "Messages have ordering keys, but {} has no message ordering, so they take effect in any order. If order matters, move to a subscription that has it (docs/change-a-running-system.md). Otherwise, set twinbox.consume.keep-order=false to turn this warning off.",
+          "Messages have ordering keys, but {} has no message ordering, so they are applied in any order. If order matters, move to a subscription that has it (docs/change-a-running-system.md). Otherwise, set twinbox.consume.keep-order=false to turn this warning off.",
           subscription);
     }
   }

@@ -71,9 +71,9 @@ public final class Hold {
     state = new State(isHeld, row.doubtUntil, found, before.holdsRead + (begins ? 1 : 0));
     String part = consumer.isEmpty() ? "dispatch" : "consume of " + consumer;
     if (begins) {
-      log.error("{} is held. {}", part, row.why);
+      log.error("{} has stopped, because the database is on hold. {}", part, row.why);
     } else if (before.isHeld && !isHeld) {
-      log.info("The hold has ended, and {} goes on", part);
+      log.info("The hold has ended, and {} continues", part);
     }
   }
 

@@ -26,7 +26,7 @@ public class NameCheck {
 
   private static final String QUERY = "query.sql";
   private static final String NEW_TOPIC =
-      "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and take effect again";
+      "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and be applied again";
 
   private record Name(String setting, String usedBy, String value) {}
 
@@ -137,7 +137,7 @@ public class NameCheck {
     String wait =
         similar.stream().anyMatch(SimilarTopic::hasKnownTables)
             ? ""
-            : " If it shares no table with %s, it also starts by itself once that produce has run with this version."
+            : " If it shares no table with %s, it also starts automatically once that produce has run with this version."
                 .formatted(known);
     return new Finding(
         NEW_TOPIC.formatted(name.value, known),
@@ -160,7 +160,7 @@ public class NameCheck {
           default -> "Keep the new value only if no old event can arrive again";
         };
     return new Finding(
-        "%s is %s, but %s has used %s so far. Known events would look new, and take effect again"
+        "%s is %s, but %s has used %s so far. Known events would look new, and be applied again"
             .formatted(name.setting, name.value, name.usedBy, known),
         "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then %s allows the new value."
             .formatted(condition, accept(name)));
@@ -184,6 +184,6 @@ public class NameCheck {
         + (starts.isEmpty()
             ? ""
             : ". If it has stopped already, that is " + String.join(", or ", starts))
-        + ". Never backfill from an earlier time, which would send the old rows again";
+        + ". Never backfill from an earlier time, which would emit the old rows again";
   }
 }

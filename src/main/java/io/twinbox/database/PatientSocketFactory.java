@@ -113,7 +113,7 @@ public final class PatientSocketFactory extends SocketFactory {
               }
               if (ANSWERED.get(getRemoteSocketAddress()).getNow(false) && !isServerThere()) {
                 // Do not rethrow the timeout, because the driver would just retry the read.
-                throw new SocketException("The server no longer answers");
+                throw new SocketException("The server no longer responds");
               }
             }
           }

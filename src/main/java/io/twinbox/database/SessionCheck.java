@@ -70,7 +70,7 @@ class SessionCheck implements HealthIndicator, AutoCloseable {
       pool.getHikariPoolMXBean().softEvictConnections();
       log.error("{}", REASON);
     } else if (now != Pooling.TRANSACTION && wasStopped) {
-      log.info("Connections have their own database sessions again. Work goes on.");
+      log.info("Connections have their own database sessions again. Work continues.");
     }
   }
 

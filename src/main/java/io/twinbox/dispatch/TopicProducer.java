@@ -79,7 +79,7 @@ public class TopicProducer extends DefaultProducer {
     } catch (EventsHeldException e) {
       // The topic may have been deleted, and may be created again without a subscription.
       subscribedUntil = Instant.MIN;
-      health.down(topic, "Events are held. " + e.getMessage());
+      health.down(topic, "Cannot publish. " + e.getMessage());
       throw e;
     }
     List<Outcome> published = outcomes.stream().filter(o -> o.error() == null).toList();

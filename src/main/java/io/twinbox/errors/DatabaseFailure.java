@@ -27,7 +27,7 @@ public record DatabaseFailure(String cause, String advice) {
     SHARED_SESSION(SqlState.SHARED_SESSION, USE_SESSION_MODE),
     POOLER(
         "unsupported startup parameter",
-        "PgBouncer stands in between. Connect to PostgreSQL itself, or set `pool_mode = session`"
+        "The connection goes through PgBouncer. Connect to PostgreSQL itself, or set `pool_mode = session`"
             + " and `ignore_startup_parameters = options` in PgBouncer. "
             + CLOUD_SQL_POOLER),
     SCHEMA(
@@ -42,7 +42,7 @@ public record DatabaseFailure(String cause, String advice) {
         "28000 .*Cloud SQL IAM|28P01 .*@\\S+\\.iam\\b",
         "The pod's service account needs roles/cloudsql.instanceUser, and must be an IAM user of the"
             + " instance. SPRING_DATASOURCE_USERNAME must be its address without .gserviceaccount.com."
-            + " A new right can take several minutes to work."),
+            + " A new permission can take several minutes to work."),
     LOGIN(
         "28P01|08004|password authentication failed",
         "Check SPRING_DATASOURCE_USERNAME and SPRING_DATASOURCE_PASSWORD."),

@@ -91,8 +91,9 @@ public final class CamelErrors {
         return new Finding(
             error.file(),
             i + 1,
-            "%s is not a blank to YAML".formatted(Invisible.name(lines.get(i).charAt(position))),
-            "Replace it with one.");
+            "%s does not count as a space in YAML"
+                .formatted(Invisible.name(lines.get(i).charAt(position))),
+            "Replace it with an ordinary space.");
       }
     }
     return error;

@@ -155,7 +155,7 @@ record EndpointCheck(
       findings.add(
           Finding.at(
               step,
-              "`outputHeader` is read anew for each attempt, so it is only for credentials, which the route cannot see",
+              "`outputHeader` is read again for each attempt, so it is only for credentials, which the route cannot see",
               "For anything else, such as a key or an address, write `variableReceive: NAME` instead."));
     } else if (!ONE_QUERY.matcher(new SqlText(sql.getQuery()).code()).matches()) {
       findings.add(

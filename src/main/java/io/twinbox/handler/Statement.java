@@ -149,8 +149,8 @@ public record Statement(
     report(
         QUOTED_VALUE,
         text.uncommented(),
-        "`%s` is a text here, and not replaced by a value",
-        "Write it without quotes. To join texts, write `'a' || :#name`.",
+        "`%s` is inside a string, so it is not replaced by a value",
+        "Write it without quotes. To concatenate strings, write `'a' || :#name`.",
         findings);
     report(
         FIELD_OF_FIELD,
@@ -179,7 +179,7 @@ public record Statement(
   }
 
   public List<Finding> eventsWithoutKey() {
-    String problem = "this event has no event key, so it can take effect twice after a restore";
+    String problem = "this event has no event key, so it can be applied twice after a restore";
     String remedy = "Pass one that identifies it, such as `event_key => :#order_id || '/shipped'`.";
     List<Finding> findings = new ArrayList<>();
     for (Matcher put = OUTBOX_PUT.matcher(text.code()); put.find(); ) {
@@ -246,7 +246,7 @@ public record Statement(
               "Replace it with an ordinary space."));
     }
     for (int position : placeholders.misreadOperators()) {
-      findings.add(at(position, "the operator `?` would be taken for a parameter", "Write `??`."));
+      findings.add(at(position, "the operator `?` would be treated as a parameter", "Write `??`."));
     }
     return findings;
   }

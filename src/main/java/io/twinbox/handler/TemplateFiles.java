@@ -58,7 +58,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     Matcher use = ARITHMETIC.matcher(text);
     // Do not warn about a lone `${header.n}++`, the usual way to increment a header or variable.
     if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
-      String problem = "Camel takes `%s` for arithmetic, and changes the number by 1";
+      String problem = "Camel treats `%s` as arithmetic, and changes the number by 1";
       String remedy = "To print the two signs, write ${val(%s)}.";
       warnings.add(
           Finding.at(step, problem.formatted(use.group()), remedy.formatted(use.group(1)))

@@ -19,12 +19,13 @@ import org.springframework.jmx.export.annotation.ManagedOperation;
 import org.springframework.jmx.export.annotation.ManagedResource;
 
 /** The JMX backend of the web console (hawtio-static/twinbox). Arguments and results are JSON. */
-@ManagedResource(objectName = "io.twinbox:type=Console", description = "Serves the page Twinbox")
+@ManagedResource(objectName = "io.twinbox:type=Console", description = "Serves the Twinbox console")
 public class Console {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final String OTHER_TOPICS = SqlResources.read("sql/commands/shared/other-topics.sql");
+  private static final String OTHER_TOPICS =
+      SqlResources.read("sql/commands/shared/other-topics.sql");
 
   /** Matches a statement that is about one consumer, as opposed to all consumers of the topic. */
   private static final Pattern FOR_CONSUMER =
@@ -66,6 +67,10 @@ public class Console {
         file.description(),
         "fields",
         file.fields(),
+        "builtIn",
+        file.isBuiltIn(),
+        "stateNames",
+        StateName.of(file),
         "refused",
         Viewer.isRefused(file),
         "forConsumer",

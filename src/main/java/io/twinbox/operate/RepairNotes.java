@@ -60,7 +60,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
   private static RepairNotes nothingMatches(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, String repair) {
     if (repair.equals("resume")) {
-      return note("It is not paused. The operation pauses lists what is.", false);
+      return note("There is no such pause. The operation pauses lists the current pauses.", false);
     }
     if (repair.equals("accept-name")) {
       return jdbc.queryForObject(

@@ -66,7 +66,7 @@ final class Viewer {
 
   private static SecurityException refusal() {
     return new SecurityException(
-        "%s may only look. Changes and payloads are for those in twinbox.operate.operators."
+        "%s has read-only access. Only the people in twinbox.operate.operators may make changes and see payloads."
             .formatted(JmxOperations.login()));
   }
 

@@ -63,7 +63,7 @@ public class EventLimit {
     long events = jdbc.execute((Connection session) -> countNewEvents(session, pages));
     if (events > Math.max(limit, allowed)) {
       throw new IllegalStateException(
-          "Nothing was queued, because %s. Look at them with `%s preview`. %s"
+          "Nothing was emitted, because %s. Inspect the events with `%s preview`. %s"
               .formatted(excess(events, limit, allowed), program, remedy(program, events, limit)));
     }
   }
@@ -82,7 +82,7 @@ public class EventLimit {
     if (pages.totalRows() > room
         && jdbc.execute((Connection session) -> countNewEvents(session, pages)) > room) {
       throw new IllegalStateException(
-          "The backfill has more new events than the %s that %s allows, and has stopped after %s. Look at the others with `%s preview --from=%s --until=%s%s`. If they are right, repeat the backfill with the --max-events that preview prints"
+          "The backfill has more new events than the %s that %s allows, and has stopped after %s. Look at the others with `%s preview --from=%s --until=%s%s`. If the events are correct, repeat the backfill with the --max-events that preview prints"
               .formatted(ofBackfill(settings), SETTING, queued, program, from, until, step));
     }
   }
@@ -123,7 +123,7 @@ public class EventLimit {
    * margin, because the source table may grow before the next run.
    */
   public static String remedy(String program, long events, long limit) {
-    return "If they are right, allow one run to queue them%s: `%s produce-allow --events=%d --reason=previewed`"
+    return "If the events are correct, allow one run to emit them%s: `%s produce-allow --events=%d --reason=previewed`"
         .formatted(
             limit == 0 ? "" : ", with room for rows that arrive meanwhile",
             program,

@@ -61,7 +61,7 @@ class ProduceOnce implements ApplicationRunner, ExitCodeGenerator {
       exitCode = paused != null && (isBackfill || isOnRequest) ? 1 : 0;
     } catch (RuntimeException e) {
       log.error("The run failed: {}", Causes.describe(e));
-      log.debug("The failure in full", e);
+      log.debug("Stack trace", e);
     } finally {
       pause.end();
     }

@@ -68,7 +68,7 @@ public final class QueryJob {
             : "BigQuery will process %,d bytes for %s.".formatted(bytes, file));
     if (bytes != null && bytes > query.getMaximumBytesBilled()) {
       throw new IllegalArgumentException(
-          "%s allows %,d bytes. Choose a shorter span or raise the limit."
+          "%s allows %,d bytes. Choose a shorter time range or raise the limit."
               .formatted(limitedBy, query.getMaximumBytesBilled()));
     }
   }

@@ -14,7 +14,7 @@ import org.springframework.core.env.Environment;
  */
 public final class SourceEvents {
 
-  private static final String READ_LESS = "Choose a shorter span with --from and --until.";
+  private static final String READ_LESS = "Choose a shorter time range with --from and --until.";
 
   private final QueryJob job;
 

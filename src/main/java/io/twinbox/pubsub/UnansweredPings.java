@@ -24,7 +24,7 @@ final class UnansweredPings implements ClientInterceptor {
         super.sendMessage(request);
         if (StreamingPullRequest.getDefaultInstance().equals(request)) {
           // Make the ping appear to fail, so that the client does not wait for a response to it.
-          throw new UnsupportedOperationException("An emulator may not answer this ping");
+          throw new UnsupportedOperationException("An emulator may not respond to this ping");
         }
       }
     };

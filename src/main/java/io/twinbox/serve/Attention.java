@@ -4,6 +4,7 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.Comparators;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.operate.StateName;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,6 +74,7 @@ final class Attention implements HealthIndicator {
         new SqlOperations(context.getBean(DataSource.class), settings)
             .run(overview, Map.of(), "twinbox", false)
             .rows()) {
+      StateName.of(overview).forEach(name -> name.applyTo(row));
       String state = String.valueOf(row.get("state"));
       // Ignore a nightly reconcile that had nothing to compare. After two nights like that, the
       // overview reports it as overdue anyway.

@@ -78,7 +78,7 @@ public final class ConsoleBenchmark extends TwinboxTest {
     String[][] views = {
       {"overview", "applied by ledger"},
       {"failures", "Holds back"},
-      {"failures?group=" + group, "These are 100 of"},
+      {"failures?group=" + group, "Showing 100 of"},
       {"events?for=O-182", "Waits for"},
       {"audit", "No repairs yet"}
     };

@@ -56,7 +56,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
     String newer = emit("newer");
     emit("never made");
     Instant advised =
-        Instant.parse(repair("restore").replaceFirst("(?s).*carried out since (\\S+).*", "$1"));
+        Instant.parse(repair("restore").replaceFirst("(?s).*at the service since (\\S+).*", "$1"));
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('charges', 'since-the-restore')");
 
     for (String file : List.of("", "key,response\n", "since-the-restore,3\n" + newer + ",2\n")) {

@@ -31,9 +31,9 @@ class ChangedRowsTest extends CommandTestBase {
     assertThat(rows("search --for=event:O-1", "changed"))
         .singleElement()
         .asString()
-        .contains("O-1, and was not sent");
+        .contains("O-1, and was not emitted");
     String id = rows("changed-rows", "id").get(0);
-    assertThat(rows("event --ids=" + id, "changed").get(0)).contains("was not sent");
+    assertThat(rows("event --ids=" + id, "changed").get(0)).contains("was not emitted");
 
     assertThat(repair("accept-changed --ids=O-1,O-3")).isEqualToIgnoringWhitespace("accepted 1");
     assertThat(err.toString()).contains("Skipped 1 that changed-rows does not list: O-3.");

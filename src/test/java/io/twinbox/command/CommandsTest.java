@@ -143,7 +143,7 @@ class CommandsTest extends CommandTestBase {
     assertThat(event(later)).contains("outbox: waits for %s of the same".formatted(dead));
     assertThat(event("INV-1")).contains("outbox: not in this database\ninbox: applied\n");
     assertThat(event("INV-2"))
-        .contains("inbox: dead letter whose call may have taken effect. Look at", "dead_letter: 1");
+        .contains("inbox: dead letter whose call may have been made. Look at", "dead_letter: 1");
     assertThat(event("2"))
         .contains("inbox: waits for an earlier message of", "dead_letter: 2\n", "waits_for: 1");
     assertThat(event("INV-9"))
@@ -186,9 +186,9 @@ class CommandsTest extends CommandTestBase {
           {
             "call-never-made --ids=2,3",
             "1",
-            "Skipped 3: dead letter whose call took effect, so look at the service before"
+            "Skipped 3: dead letter whose call was made, so look at the service before"
           },
-          {"call-repeat", "1", "Skipped 2: dead letter whose call may have taken effect. Look at"},
+          {"call-repeat", "1", "Skipped 2: dead letter whose call may have been made. Look at"},
           {"inbox-replay", "3", "Skipped 4: dead letter without a key. Run inbox-assign-key"},
           {
             "inbox-replay --ids=1,5", "1", "or inbox-discard. To repair it, use --consumer=charges."
@@ -196,8 +196,8 @@ class CommandsTest extends CommandTestBase {
           {"inbox-replay --error-like=x", "0", none},
           {"inbox-assign-key --key=applied", "0", "if its event is applied, inbox-discard."},
           {"inbox-discard --ids=1,9", "1", "Skipped 9: not stored. It has been applied, or"},
-          {"inbox-discard --ids=1,2", "2", "The call may have taken effect for 1 message. A disc"},
-          {"inbox-discard --ids=3", "1", "The call took effect for 1 message. A discarded"},
+          {"inbox-discard --ids=1,2", "2", "The call may have been made for 1 message. A disc"},
+          {"inbox-discard --ids=3", "1", "The call was made for 1 message. A discarded"},
           {"outbox-replay", "0", none},
           {
             "outbox-replay --ids=" + waits,

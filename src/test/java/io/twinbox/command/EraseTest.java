@@ -230,7 +230,7 @@ class EraseTest extends CommandTestBase {
     assertThat(count("transactional_inbox WHERE idempotency_key = 'O-1'")).isEqualTo(2);
 
     settings.put("twinbox.consumer", "never started");
-    assertThat(repair("erase --ids=" + event)).contains("erased, but not blocked");
+    assertThat(repair("erase --ids=" + event)).contains("still be applied");
   }
 
   @Test
@@ -245,7 +245,8 @@ class EraseTest extends CommandTestBase {
           .contains(
               "its outbox is in another database. Run erase --ids=%s there".formatted(event),
               "erased here, but no event in this outbox has its key",
-              "no effect if this is its message key. If the outbox is in another database",
+              "its message key",
+              "another database",
               "skipped: not found");
     }
     assertThat(tablesWithHerName()).isEmpty();
@@ -290,7 +291,7 @@ class EraseTest extends CommandTestBase {
 
   @Test
   void erasingAnUnknownIdReportsItAndBlocksItsLaterDelivery() {
-    assertThat(repair("erase --ids=evt_9")).contains("evt_9 not found; it will have no effect");
+    assertThat(repair("erase --ids=evt_9")).contains("evt_9 not found; it will not be applied");
 
     assertThat(count("transactional_inbox WHERE idempotency_key = 'evt_9'")).isOne();
   }

@@ -89,13 +89,16 @@ class HistoryCallsTest extends CommandTestBase {
     assertThat(repair(second))
         .isEqualTo(announced.replace("to store", "stored. Now start consume."))
         .contains(
-            " %d take effect without a call".formatted(20 - charged),
-            " %d get their call".formatted(charged),
+            " %d will be applied without a call".formatted(20 - charged),
+            " %d will be applied with a call".formatted(charged),
             " 0 stored");
 
     assertThat(consume(20)).hasSize(charged);
     assertThat(repair(TAKE_OVER))
-        .contains(" 0 take effect without", " 0 get their call", " 20 have taken effect already");
+        .contains(
+            " 0 will be applied without",
+            " 0 will be applied with a call",
+            " 20 have been applied already");
     assertThat(waivers()).isZero();
   }
 
@@ -120,16 +123,16 @@ class HistoryCallsTest extends CommandTestBase {
     jdbc.update("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE seq = 1");
     put("new");
     assertThat(dryRun("inbox-history"))
-        .contains(" 6 are not published yet, and will get their call");
+        .contains(" 6 are not published yet, and will be applied with a call");
 
     String[] report = {
-      " 5 are not published yet, and will take effect without a call",
-      " 1 are not published yet, and will get their call"
+      " 5 are not published yet, and will be applied without a call",
+      " 1 are not published yet, and will be applied with a call"
     };
     assertThat(repair(TAKE_OVER)).contains(report);
     assertThat(repair("inbox-history")).contains(report);
     assertThat(dryRun("inbox-history --calls-from=" + LONG_AGO))
-        .contains(" 6 are not published yet, and will get their call");
+        .contains(" 6 are not published yet, and will be applied with a call");
 
     repair("outbox-replay --ids=" + old.get(0));
     dispatch();
@@ -153,12 +156,12 @@ class HistoryCallsTest extends CommandTestBase {
 
     // --from refers to the time of publishing, so it must not exclude rows with older watermarks.
     String report = repair(TAKE_OVER + " --from=" + Instant.now().minus(Duration.ofDays(8)));
-    assertThat(report).contains(" %d take effect without a call".formatted(produced));
+    assertThat(report).contains(" %d will be applied without a call".formatted(produced));
     assertThat(report)
         .contains(
             produced == 50
-                ? " 3 get their call"
-                : " %d are not published yet, and will take effect without a call\n 3 are not published yet, and will get their call"
+                ? " 3 will be applied with a call"
+                : " %d are not published yet, and will be applied without a call\n 3 are not published yet, and will be applied with a call"
                     .formatted(50 - produced));
 
     produce();
@@ -171,7 +174,7 @@ class HistoryCallsTest extends CommandTestBase {
     query(rows("old", 1, LONG_AGO));
     jdbc.execute("SELECT outbox_put('orders', 'old 1', '{}', NULL, 'old 1', 'orders-source')");
 
-    assertThat(repair(TAKE_OVER)).contains(" 1 are not published yet, and will take effect");
+    assertThat(repair(TAKE_OVER)).contains(" 1 are not published yet, and will be applied without");
     assertThat(waivers()).isOne();
   }
 
@@ -185,7 +188,8 @@ class HistoryCallsTest extends CommandTestBase {
         TOPIC);
     assertThat(refusal(TAKE_OVER)).contains("produce may still read", "produce-set-watermark");
     repair("produce-set-watermark --value=" + Instant.now().minusSeconds(1));
-    assertThat(dryRun(TAKE_OVER)).contains(" 1 are not published yet, and will get their call");
+    assertThat(dryRun(TAKE_OVER))
+        .contains(" 1 are not published yet, and will be applied with a call");
 
     jdbc.execute("DELETE FROM produce_watermark");
     query(rows("old", 2, LONG_AGO));
@@ -214,7 +218,7 @@ class HistoryCallsTest extends CommandTestBase {
     assertThat(refusal).contains("calls of 2 events", "no longer returns their rows");
 
     String advice = refusal.replaceFirst("(?s).*(--calls-from=\\S+).*", "$1");
-    assertThat(repair("inbox-history " + advice)).contains(" 3 take effect without a call");
+    assertThat(repair("inbox-history " + advice)).contains(" 3 will be applied without a call");
     assertThat(consume(3)).isEmpty();
   }
 
@@ -225,7 +229,7 @@ class HistoryCallsTest extends CommandTestBase {
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
     put("new");
     assertThat(dryRun("inbox-history"))
-        .contains(" 2 are not published yet, and will get their call");
+        .contains(" 2 are not published yet, and will be applied with a call");
     assertThat(refusal(TAKE_OVER)).contains("1 events", "let produce and dispatch publish them");
 
     dispatch();
@@ -240,7 +244,7 @@ class HistoryCallsTest extends CommandTestBase {
     repair(TAKE_OVER);
     assertThat(consume(1)).hasSize(1);
     assertThat(run("inbox-history", "--reason=again", "--yes")).isOne();
-    assertThat(err.toString()).contains("begin again", "must be the time at which it stopped");
+    assertThat(err.toString()).contains("begin again", "set --calls-from");
 
     inbox.execute("TRUNCATE effect");
     settings.put("twinbox.consumer", "second");
@@ -271,9 +275,9 @@ class HistoryCallsTest extends CommandTestBase {
     for (int run = 0; run < 2; run++) {
       assertThat(repair(TAKE_OVER))
           .contains(
-              " 1 take effect without a call",
-              " 0 get their call",
-              " 1 are dead letters without a key")
+              " 1 will be applied without a call",
+              " 0 will be applied with a call",
+              " 1 are dead letters")
           .doesNotContain("not published yet");
     }
   }
@@ -292,7 +296,10 @@ class HistoryCallsTest extends CommandTestBase {
         """);
 
     assertThat(repair("inbox-history"))
-        .contains(" 1 take effect without a call", " 3 get their call", " 3 of these came from");
+        .contains(
+            " 1 will be applied without a call",
+            " 3 will be applied with a call",
+            " 3 of these came from");
     assertThat(waivers()).isOne();
   }
 

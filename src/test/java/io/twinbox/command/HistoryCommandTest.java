@@ -77,10 +77,10 @@ class HistoryCommandTest extends CommandTestBase {
     emit("4", "meanwhile", "a");
 
     assertThat(run("inbox-history", "--reason=new")).isZero();
-    assertThat(out.toString()).contains("3  take effect without a call");
+    assertThat(out.toString()).contains("3  will be applied without a call");
     assertThat(stored(jdbc)).isEmpty();
     assertThat(repair("inbox-history --calls-from=2021-01-01T00:00:00Z"))
-        .contains("2 take effect without a call", "1 get their call", "3 stored");
+        .contains("2 will be applied without a call", "1 will be applied with a call", "3 stored");
     assertThat(run("inbox-history", "--reason=again", "--yes")).isOne();
     assertThat(err.toString()).contains("has applied or stored events already");
 

@@ -89,7 +89,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
     assertThat(run((command + " --reason=INC-7").split(" "))).as("%s", err).isZero();
     assertThat(stored("state")).isEmpty();
     assertThat(repair(command))
-        .contains("4 take effect when consume starts", "1 dead letters for another reason");
+        .contains("4 will be applied when consume starts", "1 dead letters for another reason");
     repair(command);
 
     assertThat(stored("state, call_state"))

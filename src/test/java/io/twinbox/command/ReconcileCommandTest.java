@@ -43,37 +43,37 @@ class ReconcileCommandTest extends TwinboxTest {
                990  applied
                  1  discarded
                  1  unread
-                    The next run of produce reads them.
-                 1  queued
-                    Waiting to be published.
+                    The next run of produce will read these rows.
+                 1  unpublished
+                    These events are in the outbox, waiting to be published.
                  1  in flight
-                    Published, waiting for the consumer. Those that do not arrive within 15 minutes count as lost.
+                    These events are published, but not applied yet. They count as lost after 15 minutes.
                  1  failing
-                    Their handler or call failed. They will be tried again.
+                    The handler or the call has failed. These messages will be tried again.
                  1  missing
-                    In BigQuery, but not in the outbox.
+                    These rows are in BigQuery, but not in the outbox.
                     e2
                     java -jar twinbox.jar backfill --from=2026-01-01T00:00:00.000000Z --until=2026-01-02T00:00:00.000000Z
                  1  duplicated
-                    BigQuery has several rows with the same event_key. Only one was sent. Give the others their own keys.
+                    BigQuery has several rows with the same event_key. Only one was emitted. Give each row its own key.
                     e1
                  2  rejected
-                    Pub/Sub would reject them. Correct them in BigQuery; produce_reject has the reasons.
+                    These rows cannot become events. Correct them in BigQuery; produce-rejects shows the reasons.
                     (no event_key), e3
                  1  dead
-                    Pub/Sub has rejected them too many times.
+                    Pub/Sub has rejected these events too often.
                     e4
                     java -jar twinbox.jar outbox-replay --reason=reconcile --ids=%s
                  1  lost
-                    Published more than 15 minutes ago, but not applied. Look at the subscription's backlog first. After a
-                    restore, follow docs/restore.md instead.
+                    These events were published more than 15 minutes ago, but not applied. Look at the subscription's backlog
+                    first. After a restore, follow docs/restore.md instead.
                     e10
                     java -jar twinbox.jar outbox-republish --reason=reconcile --ids=%s
                  1  dead letter
-                    Their handler has failed too many times.
+                    These messages have failed too often.
                     e9
                     java -jar twinbox.jar inbox-replay --reason=reconcile --ids=1
-      This result is not final: 4 of the events are still on their way, and may turn out to be lost. Run reconcile again later.
+      This result is not final: 4 of the events are not applied yet, and may turn out to be lost. Run reconcile again later.
       """;
 
   private final StringWriter output = new StringWriter();
@@ -133,7 +133,7 @@ class ReconcileCommandTest extends TwinboxTest {
 
     assertThat(reconcile(settings())).isZero();
 
-    assertThat(output.toString()).contains("1  queued", "This result is not final");
+    assertThat(output.toString()).contains("1  unpublished", "This result is not final");
     assertThat(reconcile(settings(), "--final", "--json")).isEqualTo(4);
     assertThat(output.toString())
         .contains("\"pending\" : true")

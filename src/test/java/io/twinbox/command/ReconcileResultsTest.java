@@ -31,7 +31,7 @@ class ReconcileResultsTest extends CommandTestBase {
     record("not final", true, 1, 22);
     assertThat(amounts("name", "state", "count", "health", "error"))
         .containsExactly(
-            "ledger/revenue different 1 needs repair The last run had no verdict: why");
+            "ledger/revenue different 1 needs repair The last run had no final result: why");
     assertThat(amounts("detail").get(0))
         .contains(
             "until 2026-01-21",

@@ -25,12 +25,12 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         .contains(
             "is a copy", "1  dead letters", "FROM twinbox_audit", "restore --reason=restore-20");
     commit("resume");
-    assertThat(err.toString()).contains("resume does not end that");
+    assertThat(err.toString()).contains("on hold");
     assertThat(calls()).isEmpty();
     assertThat(rows("overview", "name", "state", "health"))
         .contains("orders held needs repair", "charges held needs repair");
     assertThat(rows("status", "state")).contains("database held");
-    assertThat(rows("doubts", "doubt")).singleElement().asString().contains("is held");
+    assertThat(rows("doubts", "doubt")).singleElement().asString().contains("on hold");
     assertThat(metric("hold", "age_seconds")).doesNotContain("0");
 
     assertThat(repair("restore"))
@@ -117,7 +117,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
             String.class);
     settings.put("twinbox.consumer", "filtered");
     settings.put("topic.name", "other");
-    assertThat(repair(printed)).contains("2 take effect");
+    assertThat(repair(printed)).contains("2 will be applied");
   }
 
   @Test
@@ -170,7 +170,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
     settings.put("twinbox.reconcile.inbox.password", LocalPostgres.PASSWORD);
 
-    assertThat(repair("restore")).containsOnlyOnce("It has lost");
+    assertThat(repair("restore")).containsOnlyOnce("has lost everything");
     assertThat(count("twinbox_hold")).isZero();
   }
 

@@ -117,7 +117,8 @@ class RestoreTest extends RestoreTestBase {
     repair("inbox-replay --ids=" + newId);
     eventually().until(() -> count("inbox_dead WHERE NOT replay") == 2);
     assertThat(commit("call-settle --others=make " + exportCharges())).isOne();
-    assertThat(rows("failures", "advice")).anyMatch(advice -> advice.contains("had no attempt"));
+    assertThat(rows("failures", "advice"))
+        .anyMatch(advice -> advice.contains("not been attempted"));
     repair("inbox-discard --ids=" + oldId);
     repair("call-answer --answer=x --id=" + newId);
     eventually().until(() -> applied().contains("no key"));
@@ -171,7 +172,7 @@ class RestoreTest extends RestoreTestBase {
     jdbc.execute("UPDATE twinbox_database SET tables = 'other'");
     startConsume();
 
-    assertThat(repair("restore")).contains("It is left paused", "inbox-history");
+    assertThat(repair("restore")).contains("stays paused", "inbox-history");
     Matcher printed =
         Pattern.compile("twinbox.jar (--consumer=\\S+ inbox-restore .*)").matcher(out.toString());
     assertThat(printed.find()).isTrue();

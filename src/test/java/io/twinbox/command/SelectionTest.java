@@ -273,20 +273,17 @@ class SelectionTest extends CommandTestBase {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
     assertThat(run("reconcile")).as("%s%s", out, err).isZero();
     assertThat(out.toString())
-        .doesNotContain("No events were")
-        .endsWith("Verdict: Nothing was compared.\n");
+        .doesNotContain("No events were", "There are no events")
+        .endsWith("Result: Nothing was compared.\n");
 
     put("{}");
     assertThat(run("reconcile")).as("%s%s", out, err).isZero();
     assertThat(out.toString())
         .containsSubsequence(
-            "sales/ledger\n",
-            "Not compared",
-            "stock/ledger\n",
-            "Verdict: Nothing to repair so far");
+            "sales/ledger\n", "Not compared", "stock/ledger\n", "Result: Nothing to repair so far");
 
     jdbc.execute("UPDATE pubsub_outbox_queue SET due_at = 'infinity', attempts = 1");
     assertThat(run("reconcile")).isOne();
-    assertThat(out.toString()).containsPattern("Verdict: Something needs repair in .*sales");
+    assertThat(out.toString()).containsPattern("Result: Something needs repair in .*sales");
   }
 }

@@ -151,7 +151,7 @@ class SilentMistakesTest extends CommandTestBase {
                outbox_put('a', to_jsonb(1), event_key => :#${body[id]})
         """);
     assertThat(warningsOfNewEdition(""))
-        .contains("post.sql:1", "post.sql:2", "post.sql:3", "It found 3");
+        .contains("post.sql:1", "post.sql:2", "post.sql:3", "found: 3");
   }
 
   @Test

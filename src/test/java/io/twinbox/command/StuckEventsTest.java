@@ -105,7 +105,7 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(out.toString().replaceAll("\\s+", " "))
         .contains("which is the end of a long error", "last_error of these 2: handle")
         .doesNotContain("\u001b");
-    assertThat(err.toString()).contains("These are 100 of 203. --limit=203 shows all.");
+    assertThat(err.toString()).contains("100 of 203", "--limit=203");
   }
 
   @Test
@@ -247,12 +247,36 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
+  void aStateHasOneNameInTextButKeepsItsValueInJsonAndInAUsersOperation() throws Exception {
+    UUID id = put("new", "{}", "O-900");
+
+    for (String command :
+        List.of(
+            "status",
+            "overview",
+            "event --ids=" + id,
+            "search --for=" + id,
+            "reconcile --from=2000-01-01")) {
+      run(command.split(" "));
+      assertThat(out.toString()).as(command).contains("unpublished");
+      assertThat(rows(command, "state"))
+          .as(command)
+          .containsAnyOf("due", "waiting", "waiting in the outbox", "queued")
+          .doesNotContain("unpublished");
+    }
+
+    topicFile("status.operation.sql", "-- Lists invoices.\nSELECT 'due' AS state");
+    run("status");
+    assertThat(out.toString().lines()).containsExactly("state", "due");
+  }
+
+  @Test
   void reconcileSaysWhatHoldsEventsBack() {
     assertThat(run("reconcile", "--from=2000-01-01")).isEqualTo(1);
 
     assertThat(out.toString())
         .contains("108  held back by a dead letter", "and 98 more", "and 193 more")
-        .doesNotContain("on their way");
+        .doesNotContain("not final");
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= Lines.WIDTH);
   }
 
@@ -292,7 +316,7 @@ class StuckEventsTest extends CommandTestBase {
 
     assertThat(out.toString())
         .startsWith("200 of 203 dead letters now pass\nStill rejected: 3, such as " + id(1))
-        .endsWith("3 more events are no longer rejected\n6 of 6 events have another effect\n");
+        .endsWith("3 more events are no longer rejected\n6 of 6 events have a different effect\n");
     assertThat(effects()).isEmpty();
   }
 

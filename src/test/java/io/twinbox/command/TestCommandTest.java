@@ -512,7 +512,7 @@ class TestCommandTest {
                   error: duplicate key value
                 - name: has no key
                   events: [{attributes: {item: chair}}]
-                  error: needs message-id and payload.item as its idempotency key
+                  error: needs message-id and payload.item as its message key
                 - name: differs in too little
                   events:
                     - {payload: {item: chair, quantity: 1}, message_id: 7}
@@ -549,7 +549,7 @@ class TestCommandTest {
         .isEqualTo(
             """
             # It failed: reserve.sql: no item
-            - name: Event 1 takes effect
+            - name: Event 1 is applied
               events:
                 - payload:
                     item: null
@@ -662,7 +662,7 @@ class TestCommandTest {
             ID: stock {item: chair}: reserved is 20 instead of 2
             O-4: is no longer rejected: reserve.sql in handle.camel.yaml:7: Cannot find key [quantity]
             O-4: stock {item: desk, reserved: null} is new
-            3 of 4 events have another effect
+            3 of 4 events have a different effect
             """);
     assertThat(jdbc.queryForList("SELECT item FROM stock", String.class))
         .containsExactly("lamp", "sofa");
@@ -670,8 +670,8 @@ class TestCommandTest {
     Files.writeString(edited.resolve("topic.properties"), "twinbox.consume.key=payload.item");
     assertThat(run("rehearse", edited.toString())).isEqualTo(1);
     assertThat(out.toString())
-        .containsPattern("has the key sofa instead of \\S+, so it could take effect again")
-        .doesNotContain("has the key desk");
+        .containsPattern("has the message key sofa instead of \\S+, so it could be applied again")
+        .doesNotContain("has the message key desk");
 
     Files.writeString(
         edited.resolve("call.camel.yaml"),
@@ -716,7 +716,7 @@ class TestCommandTest {
         .isEqualTo(
             """
             ID: note: content.edited is 2 instead of 1
-            1 of 1 events have another effect
+            1 of 1 events have a different effect
             """);
     assertThat(run("rehearse", topic.toString())).isZero();
 

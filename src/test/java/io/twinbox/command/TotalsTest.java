@@ -268,6 +268,6 @@ class TotalsTest extends TotalsTestBase {
 
     assertThat(out.toString())
         .containsSubsequence(
-            "query.sql:1:", "The amounts are equal", "mails", "1  queued", "has no totals");
+            "query.sql:1:", "The amounts are equal", "mails", "1  unpublished", "has no totals");
   }
 }

@@ -40,7 +40,7 @@ class EditionTest extends TwinboxTest {
         .containsPattern("note: .*Set twinbox.consume.repeat-call");
 
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
-    assertThat(checkStrictly(1)).contains("no warnings. It found 2");
+    assertThat(checkStrictly(1)).contains(": 2 warnings", "found: 2");
 
     // A setting counts as set even if it has the default value, is spelled in camel case, or refers
     // to a variable that exists only in production.

@@ -515,7 +515,7 @@ abstract class ConsumeSpec extends TwinboxTest {
     assertThat(effects()).containsExactly("longest");
     assertThat(
             jdbc.queryForList("SELECT reason FROM transactional_inbox_dead_letter", String.class))
-        .allMatch(r -> r.contains("attribute 'outbox_id' must be its idempotency key"));
+        .allMatch(r -> r.contains("attribute 'outbox_id' must contain its message key"));
 
     jdbc.queryForList("SELECT inbox_assign_key(min(id), 'assigned', 'test') FROM inbox_dead");
     jdbc.queryForList("SELECT inbox_replay(array_agg(id), 'test') FROM inbox_dead");

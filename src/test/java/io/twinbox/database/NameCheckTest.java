@@ -123,7 +123,7 @@ class NameCheckTest extends TwinboxTest {
           .as(from)
           .hasMessageContaining("but orders has used")
           .hasMessageNotContaining("refunds")
-          .hasMessageNotContaining("starts by itself");
+          .hasMessageNotContaining("starts automatically");
     }
     assertThatThrownBy(() -> produce("sales", "shop.orders_since(@since)"))
         .hasMessageContaining("but orders or refunds has used");
@@ -134,7 +134,7 @@ class NameCheckTest extends TwinboxTest {
     produce("orders", "shop.orders");
     jdbc.execute("TRUNCATE produce_table");
     assertThatThrownBy(() -> produce("refunds", "shop.refunds"))
-        .hasMessageContaining("starts by itself");
+        .hasMessageContaining("starts automatically");
 
     produce("orders", "shop.orders");
     produce("refunds", "shop.refunds");

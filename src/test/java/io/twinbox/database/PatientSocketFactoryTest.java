@@ -72,7 +72,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
         probed.await();
         vanished.set(true);
         assertThatThrownBy(() -> statement.execute("SELECT 1"))
-            .hasRootCauseMessage("The server no longer answers");
+            .hasRootCauseMessage("The server no longer responds");
       }
     }
   }

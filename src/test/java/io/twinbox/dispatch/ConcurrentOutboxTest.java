@@ -46,7 +46,7 @@ class ConcurrentOutboxTest extends TwinboxTest {
   void deletingPayloadsNeverLeavesAnUnpublishedEventWithoutItsPayload() throws SQLException {
     put("x");
     assertThatThrownBy(() -> jdbc.execute("DELETE FROM pubsub_outbox"))
-        .hasMessageContaining("still queued");
+        .hasMessageContaining("cannot be deleted");
     jdbc.execute("DELETE FROM pubsub_outbox_queue");
 
     try (Connection retention = begin()) {

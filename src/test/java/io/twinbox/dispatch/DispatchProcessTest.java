@@ -52,7 +52,7 @@ class DispatchProcessTest extends OutboxTestBase {
     // It has lost its claims, or its calls took too long.
     eventually()
         .until(
-            () -> frozen.output().substring(logged).matches("(?s).*(Retrying|Events are held).*"));
+            () -> frozen.output().substring(logged).matches("(?s).*(Retrying|Cannot publish).*"));
     assertThat(messageIds()).isEqualTo(messageIds);
     emptyOutbox();
   }

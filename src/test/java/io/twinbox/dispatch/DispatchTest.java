@@ -131,10 +131,10 @@ class DispatchTest extends OutboxTestBase {
     eventually().until(() -> outage.hits() > 2);
     assertThat(dispatcher.getBean(MeterRegistry.class).get("twinbox.pubsub.up").gauge().value())
         .isZero();
-    eventually().until(() -> output.toString().contains("Events are held."));
+    eventually().until(() -> output.toString().contains("Cannot publish."));
     String log = output.toString();
     // A call that runs out of time is another problem, after which the outage is logged again.
-    List<String> held = log.lines().filter(line -> line.contains("Events are held.")).toList();
+    List<String> held = log.lines().filter(line -> line.contains("Cannot publish.")).toList();
     long timeouts =
         held.stream().filter(line -> line.matches(".*(DEADLINE_EXCEEDED|took too long).*")).count();
     assertThat(held).hasSizeLessThanOrEqualTo(1 + 2 * (int) timeouts);
@@ -160,7 +160,7 @@ class DispatchTest extends OutboxTestBase {
           }
         };
     PubSubHealthIndicator health = new PubSubHealthIndicator(new SimpleMeterRegistry(), clock);
-    health.down(TOPIC_PATH, "Events are held.");
+    health.down(TOPIC_PATH, "Cannot publish.");
     assertThat(health.health().getStatus()).hasToString("DOWN");
 
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());

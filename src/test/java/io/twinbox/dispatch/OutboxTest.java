@@ -74,7 +74,7 @@ class OutboxTest extends OutboxTestBase {
     assertThat(count("produce_changed")).isZero();
     assertThat(put(sql, "changed")).isEqualTo(id);
     assertThat(warning("SELECT outbox_put('orders', 'changed again', event_key => 'INV-1')"))
-        .contains(id.toString(), "is known with another payload");
+        .contains(id.toString(), "already exists with another payload");
 
     assertThat(count("pubsub_outbox_queue")).isEqualTo(queued);
     assertThat(count("produce_changed WHERE event_key = 'INV-1' AND times_seen = 2")).isOne();

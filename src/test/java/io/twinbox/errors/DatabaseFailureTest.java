@@ -55,9 +55,9 @@ class DatabaseFailureTest {
             + " time zone",
         "3F000 | no schema has been selected to create in | In SPRING_DATASOURCE_URL, put a schema's",
         "22023 | invalid value for parameter \"search_path\": \"a b\" | In SPRING_DATASOURCE_URL, put",
-        "08P01 | unsupported startup parameter: options | PgBouncer stands in between. Connect to"
+        "08P01 | unsupported startup parameter: options | The connection goes through PgBouncer. Connect to"
             + " PostgreSQL itself, or set `pool_mode = session`",
-        "08P01 | unsupported startup parameter in options: jit | PgBouncer stands in between.",
+        "08P01 | unsupported startup parameter in options: jit | The connection goes through PgBouncer.",
         "57P03 | the database system is starting up | Check that the database is running",
       })
   void theServersErrorMessageIsFollowedByAdvice(String state, String message, String advice) {

@@ -127,7 +127,7 @@ class HandlerExamplesTest extends TwinboxTest {
 
     Rehearsal.run(topicDir, topicDir, jdbc.getDataSource(), 10, output::add);
 
-    assertThat(output).as(example).containsExactly("0 of 1 events have another effect");
+    assertThat(output).as(example).containsExactly("0 of 1 events have a different effect");
     assertThat(jdbc.queryForList(everyTable, String.class)).as(example).isEqualTo(before);
   }
 

@@ -148,7 +148,7 @@ class HandlerGuardTest {
     String jdbc = "- setBody:\n    constant: SELECT a %s 'b'\n- to: jdbc:dataSource";
     assertThat(checkSteps(jdbc.formatted("?"))).as("without parameters").isEmpty();
     assertThat(checkSteps(jdbc.formatted("?") + "?useHeadersAsParameters=true"))
-        .startsWith("handle.camel.yaml:6: the operator `?` would be taken for a parameter.");
+        .startsWith("handle.camel.yaml:6: the operator `?` would be treated as a parameter.");
   }
 
   private String checkStatement(String sql) throws Exception {
@@ -167,7 +167,7 @@ class HandlerGuardTest {
 
   @Test
   void jsonOperatorsThatJdbcTakesForParametersAreReported() throws Exception {
-    String expected = "post.sql:2: the operator `?` would be taken for a parameter. Write `??`.";
+    String expected = "post.sql:2: the operator `?` would be treated as a parameter. Write `??`.";
     assertThat(checkStatement("SELECT\n:#id, a ? b FROM c")).isEqualTo(expected);
     assertThat(checkStatement("SELECT\na ?| array['b'] FROM c")).isEqualTo(expected);
     for (String operation :
@@ -226,16 +226,16 @@ class HandlerGuardTest {
         "- filter:~    simple: ${body} == 1~    expression:~      constant: true~    steps:~      - log: x"
             + " | 6: `expression` is a second expression,",
         "- log: a~  setBody:~    constant: b | 4: Node should have only have 1 key",
-        "- to: sql:insert into a values (':#id') | 4: `:#id` is a text here,",
+        "- to: sql:insert into a values (':#id') | 4: `:#id` is inside a string,",
         "- to: sql:insert into a values (:id, b::text) | 4: `:id` is not replaced by a value. Write `:#name`",
-        "- to: sql:insert into a values ('${body[b]}') | 4: `${body[b]}` is a text here,",
+        "- to: sql:insert into a values ('${body[b]}') | 4: `${body[b]}` is inside a string,",
         "- to: sql:select :#${body[total} | 4: a square bracket is missing in `${body[total}`",
         "- log: ${body[${header.a}]} ${body[${header.k}} | 4: a square bracket is missing in `${body[...}`",
         "- log: ${body[a]b]} | 4: a square bracket is missing in `${body[a]b]}`",
         "- setBody:~    simple: ${body[a[b]} | 4: a square bracket is missing in `${body[a[b]}`",
         "- to: sql:select :#b.c | 4: `:#b.c` is not a field of the message.",
-        "- log: a~- setBody:~    simple: ${sum(${body[a]},1)} | 5: `sum` would take 100.75 for 100.",
-        "- setBody:~    simple: \"${body[a] > 100 ? 'a' : 'b'}\" | 4: `body[a] > 100 ?` would take 100.75 for 100.",
+        "- log: a~- setBody:~    simple: ${sum(${body[a]},1)} | 5: `sum` would treat 100.75 as 100.",
+        "- setBody:~    simple: \"${body[a] > 100 ? 'a' : 'b'}\" | 4: `body[a] > 100 ?` would treat 100.75 as 100.",
       })
   void whatCamelWouldIgnoreIsReported(String steps, String message) throws Exception {
     assertThat(checkSteps(steps.replace('~', '\n'))).startsWith("handle.camel.yaml:" + message);
@@ -334,8 +334,7 @@ class HandlerGuardTest {
     assertThat(checkSteps("- unmarshal:\n    json: {}\n- marshal:\n    json: {}")).isEmpty();
     assertThat(checkSteps("- setBody:\n    constant:\u00a0a"))
         .isEqualTo(
-            "handle.camel.yaml:5: NO-BREAK SPACE (U+00A0) is not a blank to YAML. Replace it with"
-                + " one.");
+            "handle.camel.yaml:5: NO-BREAK SPACE (U+00A0) does not count as a space in YAML. Replace it with an ordinary space.");
   }
 
   @Test

@@ -104,7 +104,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
   private void repairTheGroups() {
     press("Failures");
     press("no account for C-");
-    see("200 messages in ledger, holding back 108 more", "These are 100 of 200");
+    see("200 messages in ledger, holding back 108 more", "100 of 200");
     press("Replay all 200");
     see("This would replay 200 messages");
     assertThat(count("twinbox_audit WHERE action = 'inbox_replay'")).isZero();
@@ -123,7 +123,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     press("Operations");
     press("inbox-replay");
     press("Dry run");
-    see("Dry run: 2 requested");
+    see("2 messages would be");
     find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
     see("2 failed again", "still_bad");
   }
@@ -138,7 +138,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
         """);
     press("Failures");
     press("The service answered 502");
-    see("never repeated by themselves", "Call again with a new key for all 4");
+    see("never repeated automatically", "Call again with a new key for all 4");
     see("Called");
     assertThat(browser.getPageSource()).doesNotContain("Idempotency key to look up");
     press("Apply all 4");
@@ -164,7 +164,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     press("Overview");
     see("The ledger does not balance", "2026-01-01 until 2026-02-03 02:10 UTC");
     see(MARKUP + "1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
-    see("1 changed row was not sent");
+    see("1 changed row was not emitted");
 
     press("O-1");
     press("Accept changed rows");
@@ -194,15 +194,18 @@ class ConsoleInBrowserTest extends TwinboxTest {
         DELETE FROM transactional_inbox_dead_letter;
         INSERT INTO twinbox_name VALUES ('topic.name', 'bank', 'payouts');
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, failures, due_at, reason)
-        VALUES ('bank', 'P-1', 'P-1', 'payout', '{}', 1, 1, 'infinity', 'No account')
+        VALUES ('bank', 'P-1', 'P-1', 'payout', '{}', 1, 1, 'infinity', 'No account');
+        SELECT outbox_put('payouts', 'late');
+        UPDATE pubsub_outbox_queue SET due_at = now() - interval '1 hour' WHERE topic_name = 'payouts'
         """);
     see("Something needs repair in payouts", "bank: 1 dead", "payouts needs repair");
+    see("outbox: 1 unpublished");
   }
 
   private void commit(String outcome) {
     find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
-    see("Committed", outcome);
-    assertThat(find(By.cssSelector("[role=dialog]")).getText()).doesNotContain("then replay them");
+    see(outcome.endsWith("applied") ? "will be tried again" : "Committed", outcome);
+    assertThat(find(By.cssSelector("[role=dialog]")).getText()).doesNotContain("then replay the");
     press("Close");
   }
 

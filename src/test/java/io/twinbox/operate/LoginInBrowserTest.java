@@ -84,14 +84,14 @@ class LoginInBrowserTest extends TwinboxTest {
     assertThat(text()).doesNotContain("Pause");
     click("Failures");
     click("no account");
-    see("You may only look", "E-1");
+    see("You have read-only access", "E-1");
     screenshot("login-viewer");
     click("E-1");
     see("Its audit trail");
     assertThat(text()).doesNotContain("Replay 1", "Discard 1", "Show payload");
     click("Operations");
     click("inbox-discard");
-    see("You may only look");
+    see("You have read-only access");
     assertThat(text()).doesNotContain("Dry run");
 
     click("Camel");

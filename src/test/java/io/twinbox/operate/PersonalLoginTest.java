@@ -48,7 +48,7 @@ class PersonalLoginTest extends TwinboxTest {
   private static final String PROVIDER_KEY = "the-key-of-a-provider";
   private static final String VIEWER = "vic@example.com";
   private static final String OPERATOR = "mia@example.com";
-  private static final String REFUSAL = VIEWER + " may only look";
+  private static final String REFUSAL = VIEWER + " has read-only access";
 
   private LocalIssuer issuer;
   private TwinboxProcess twinbox;

@@ -74,7 +74,8 @@ class SeparateRunsTest extends TwinboxTest {
     produce("twinbox.source=new", "twinbox.produce.from=2026-03-01T10:00:01Z");
 
     assertThat(backfill("twinbox.source=new")).isNotZero();
-    assertThat(count("produce_run WHERE error LIKE '%already sent as the topic orders%'")).isOne();
+    assertThat(count("produce_run WHERE error LIKE '%already emitted to the topic orders%'"))
+        .isOne();
     assertThat(count("pubsub_outbox")).isEqualTo(5);
 
     produce();

@@ -154,7 +154,7 @@ class ServeProcessTest {
 
     services.useDatabase(postgres.url("backup"));
     TwinboxProcess restored = serve("").ready();
-    eventually().until(() -> restored.output().contains("inbox payments: held"));
+    eventually().until(() -> restored.output().contains("inbox payments: on hold"));
     services.order(lost, orders);
     twinbox("restore", "--reason=INC-7", "--yes");
     for (String consumer : List.of("payments", "mail")) {

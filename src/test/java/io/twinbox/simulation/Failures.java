@@ -74,7 +74,7 @@ final class Failures {
             world.model.checkDoubt(order);
             doubtAdvice = advice;
             inDoubt.put(key, order);
-          } else if (advice.startsWith("They have had no attempt")) {
+          } else if (advice.startsWith("These messages have not been attempted")) {
             String repair = isCopy(consumer, key, order) ? "inbox-discard" : "inbox-replay";
             operator.run(consumer, repair + " --ids=" + key + COMMIT);
           } else {

@@ -188,7 +188,7 @@ public final class DeploymentCheck {
               "Add components/reconcile to components, unless it runs elsewhere."));
     }
     if (missing != null && Files.exists(file)) {
-      warnings.accept(finding(file, "It seems to lack " + missing, "Add that."));
+      warnings.accept(finding(file, "This file seems to lack " + missing, "Add that."));
     } else {
       checkDatasets(environment, entry, warnings);
     }

@@ -30,7 +30,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 /** Finds where one environment, such as staging, would use another environment's resources. */
 public final class EnvironmentCheck {
 
-  private static final String SHARING_REMEDY = "Give each environment its own (docs/staging.md).";
+  private static final String SHARING_REMEDY =
+      "Do not share this between environments (docs/staging.md).";
 
   /** The warnings form a set, because two environments can produce the same warning. */
   private final Set<Finding> warnings = new LinkedHashSet<>();

@@ -95,13 +95,14 @@ public final class QueryWarnings {
     for (Select select : RowLimit.limited(query)) {
       warn(
           select.clause("LIMIT").get(0),
-          "rows beyond this LIMIT may never be sent",
+          "rows beyond this LIMIT may never be emitted",
           remedy + " For a deliberate top N, use QUALIFY ROW_NUMBER().");
     }
     query.all().stream()
         .flatMap(select -> select.clause("FROM").stream())
         .filter(token -> token.is("TABLESAMPLE"))
-        .forEach(token -> warn(token, "rows outside this TABLESAMPLE may never be sent", remedy));
+        .forEach(
+            token -> warn(token, "rows outside this TABLESAMPLE may never be emitted", remedy));
   }
 
   private void findUnstableKey() {

@@ -99,7 +99,7 @@ public final class Help implements Runnable {
         twinbox --version        shows the version
 
         Exit codes: 0 success, 1 failure or something needs repair, 2 invalid input,
-                    3 database unreachable, 4 no verdict (not final, nothing compared)
+                    3 database unreachable, 4 not final or nothing compared
         """;
   }
 

@@ -74,7 +74,8 @@ public final class LocalRunSettings {
   private String url(List<Path> folders) {
     List<String> urls = folders.stream().map(local::databaseOfRun).distinct().toList();
     if (urls.size() > 1) {
-      throw new IllegalArgumentException("These folders belong to different runs. Pass one.");
+      throw new IllegalArgumentException(
+          "These folders belong to different local runs. Pass the folders of one run.");
     }
     return urls.get(0);
   }

@@ -27,6 +27,10 @@ public final class Remarks {
     settings = TopicSettings.read(folder, Map.of());
   }
 
+  public int warningCount() {
+    return warnings;
+  }
+
   /** Stops using the last folder's settings, because the next findings concern the project. */
   public void aboutProject() {
     settings = null;
@@ -57,7 +61,7 @@ public final class Remarks {
     if (failsStrictly) {
       spec.commandLine()
           .getOut()
-          .printf("Failed, because --strict allows no warnings. It found %d.%n", warnings);
+          .printf("Failed, because --strict allows no warnings. Warnings found: %d.%n", warnings);
     }
     warnings = 0;
     return passed && !failsStrictly ? 0 : 1;

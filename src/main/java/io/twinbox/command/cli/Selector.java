@@ -99,7 +99,7 @@ public final class Selector {
     List<Named> found = folders();
     if (found.size() > 1) {
       throw new IllegalArgumentException(
-          "%s fits several folders: %s. Give the full name, or go to the folder that you mean and run the command without this option."
+          "%s matches several folders: %s. Give the full name, or go to the folder that you mean and run the command without this option."
               .formatted(
                   wanted,
                   found.stream()

@@ -31,7 +31,7 @@ final class BigQueryTotals {
             .addNamedParameter("until", TopicQuery.timestamp(until))
             .setMaximumBytesBilled(maxBytes);
     job =
-        new QueryRunner(settings, "Choose a shorter span with --from and --until.")
+        new QueryRunner(settings, "Choose a shorter time range with --from and --until.")
             .dryRun(file.toString(), query, text::relocate);
     if (!StatementType.SELECT.equals(job.plan().getStatementType())) {
       throw new IllegalArgumentException(file + " must be a single SELECT.");

@@ -184,13 +184,14 @@ public final class TotalsReconciler {
     } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
       return balance(pair, Result.NOT_FINAL, (String) settled.facts().getValue("cause"), amounts);
     }
-    String leftOut = "Groups with unsettled rows were left out: %,d.".formatted(amounts.unsettled);
+    String leftOut =
+        "Groups that are not final yet were left out: %,d.".formatted(amounts.unsettled);
     return amounts.hasAmounts()
         ? balance(pair, Result.BALANCED, amounts.unsettled > 0 ? leftOut : null, amounts)
         : balance(
             pair,
             Result.NOTHING_COMPARED,
-            "Neither statement returns an amount for this span. Check their filters, or set an earlier --from.",
+            "Neither statement returns an amount for this time range. Check their filters, or set an earlier --from.",
             amounts);
   }
 

@@ -100,7 +100,7 @@ public final class HistoryCommand implements Callable<Integer> {
     if (callsFrom != null && callsFrom.isAfter(Instant.now())) {
       throw new ParameterException(
           spec.commandLine(),
-          "--calls-from is in the future, so events until then would get their call from both systems. Stop the old system first, and pass the time at which it stopped");
+          "--calls-from is in the future, so events until then would cause a call from both systems. Stop the old system first, and pass the time at which it stopped");
     }
     if (callsFrom != null && waiveUntil != null) {
       throw new ParameterException(
@@ -146,7 +146,7 @@ public final class HistoryCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .printf(
-              "The subscription %s must exist already. Otherwise the events that are published until it does are lost.%n",
+              "The subscription %s must exist already. The consumer never receives events that are published before its subscription exists.%n",
               environment.getProperty("subscription.name"));
       // A dry run stores the events too and rolls back, because calls are counted from them.
       if (copy.commits() || calls) {
@@ -182,7 +182,7 @@ public final class HistoryCommand implements Callable<Integer> {
     if ((Boolean) parameters.getValue("is_restored")) {
       throw new IllegalStateException(
           """
-          This database was restored, so Twinbox cannot tell whether this consumer has had its history before. Events that were published after that get their call.
+          This database was restored, so Twinbox cannot tell whether this consumer has had its history before. Calls are made for the events that were published after that.
           If it has, add --waive-until=TIME with the time at which inbox-history was started then. If you are not sure, choose an earlier time: the calls since then stay in doubt.
           If this is its first history, add --waive-until=%s"""
               .formatted(inbox.queryForObject("SELECT now()", Map.of(), Instant.class)));
@@ -222,7 +222,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
     if (doubts.unreadSource() != null) {
       throw new IllegalStateException(
-          "produce may still read rows of the source %s from before --calls-from, and they would get their call again. %s If that source is no longer read, wait until its lookback has passed since --calls-from, and move it to the present:%n  %s produce-set-watermark --value=%s --reason=history --yes"
+          "produce may still read rows of the source %s from before --calls-from, and their calls would be made again. %s If that source is no longer read, wait until its lookback has passed since --calls-from, and move it to the present:%n  %s produce-set-watermark --value=%s --reason=history --yes"
               .formatted(
                   doubts.unreadSource(),
                   hasQuery
@@ -234,13 +234,13 @@ public final class HistoryCommand implements Callable<Integer> {
     }
     if (!hasQuery && !doubts.hasEvents()) {
       throw new IllegalStateException(
-          "The topic has no events yet. If produce later reads rows from before --calls-from, they would get their call again. "
+          "The topic has no events yet. If produce later reads rows from before --calls-from, their calls would be made again. "
               + RUN_WITH_QUERY
               + " If the topic has no query and this is the right outbox, there is no history: start consume.");
     }
     if (doubts.withoutKey() > 0) {
       throw new IllegalStateException(
-          "%,d events from before --calls-from are not published yet, and have no key (twinbox.consume.key) by which to waive their call. Leave consume stopped, let produce and dispatch publish them, and try again. outbox-dead and produce-rejects show those that are stuck."
+          "%,d events from before --calls-from are not published yet, and have no message key (twinbox.consume.key) by which to waive their call. Leave consume stopped, let produce and dispatch publish them, and try again. outbox-dead and produce-rejects show those that are stuck."
               .formatted(doubts.withoutKey()));
     }
   }
@@ -248,9 +248,10 @@ public final class HistoryCommand implements Callable<Integer> {
   private String explainUndated(Doubts doubts, boolean hasQuery) {
     String advice =
         hasQuery
-            ? "query.sql no longer returns their rows as they were queued, or returns no watermark. Restore the rows or the query"
+            ? "query.sql no longer returns their rows as they were emitted, or returns no watermark. Restore the rows or the query"
                 + (from == null ? "." : ", or leave out --from.")
-            : "They were queued after --calls-from, but their rows may be older. " + RUN_WITH_QUERY;
+            : "These events were emitted after --calls-from, but their rows may be older. "
+                + RUN_WITH_QUERY;
     return doubts.datedFrom() == null
         ? advice
         : "%s If that is impossible, --calls-from=%s makes no call for any event before that time, and you must make the missing ones yourself."
@@ -293,9 +294,9 @@ public final class HistoryCommand implements Callable<Integer> {
     boolean hasRun = copy.requireStoppedOrPaused(inbox, parameters);
     if (counts.ordered() > 0 && (Boolean) consumer.get("has_begun")) {
       throw new IllegalStateException(
-          "This consumer has applied or stored events already, so older ones of their ordering keys would come too late. If it has its history, start consume. Otherwise empty the tables that its handler writes, give it a new twinbox.consumer and a new subscription, and begin again."
+          "This consumer has applied or stored events already, so older events with the same ordering keys would be applied out of order. If it has its history, start consume. Otherwise empty the tables that its handler writes, give it a new twinbox.consumer and a new subscription, and begin again."
               + (calls
-                  ? " This run has not changed which events get their call: to change that, begin again, too. If this consumer has made calls, it is then the old system, so --calls-from must be the time at which it stopped."
+                  ? " This run has not changed for which events calls are made. To change that, begin again, too. If this consumer has made calls, set --calls-from to the time when it stopped making them."
                   : ""));
     }
     return hasRun || (Boolean) consumer.get("has_maintain");

@@ -45,22 +45,23 @@ final class HistoryInbox {
     Calls calls =
         jdbc.queryForObject(
             History.statement("count-calls"), parameters, new DataClassRowMapper<>(Calls.class));
-    out.printf("%,12d  take effect without a call%n", calls.waived());
-    out.printf("%,12d  get their call%n", calls.called());
+    out.printf("%,12d  will be applied without a call%n", calls.waived());
+    out.printf("%,12d  will be applied with a call%n", calls.called());
     printIfAny(
         out,
         calls.live(),
         "of these came from Pub/Sub or have had an attempt, so their call cannot be waived");
-    printIfAny(out, calls.applied(), "have taken effect already, or were discarded");
+    printIfAny(out, calls.applied(), "have been applied already, or were discarded");
     printIfAny(
         out,
         calls.withoutKey(),
-        "are dead letters without a key. If you assign one and replay them, they get their call");
+        "are dead letters without a message key. If you assign one and replay them, their calls are made");
     printIfAny(
         out,
         calls.unpublishedWaived(),
-        "are not published yet, and will take effect without a call");
-    printIfAny(out, calls.unpublishedCalled(), "are not published yet, and will get their call");
+        "are not published yet, and will be applied without a call");
+    printIfAny(
+        out, calls.unpublishedCalled(), "are not published yet, and will be applied with a call");
   }
 
   private static void printIfAny(PrintWriter out, long count, String text) {

@@ -49,7 +49,7 @@ record RecordedConsumer(
   String store(LostEvents lost, RestoredDatabase own, RestoredDatabase other, Environment settings)
       throws SQLException, IOException {
     if (!isCertain() || keyParts.contains("message-id")) {
-      return "its topic or its key (twinbox.consume.key) does not tell which events are its own. Run its commands in its folder or its maintain pod";
+      return "its topic or its message key (twinbox.consume.key) does not show which events belong to it. Run its commands in its folder or its maintain pod";
     }
     RestoredDatabase outbox = own.findOutbox(topic, other);
     if (outbox == null) {
@@ -64,6 +64,6 @@ record RecordedConsumer(
     return (hasBegun
             ? "it lacks events from before the backup"
             : "it had applied nothing at the time of the backup")
-        + ". If it should have every event of its topic, run its commands as they are. Otherwise add --attributes for its subscription's filter, or --from for the time when that was created. If it has got a history since the backup, run inbox-history again first";
+        + ". If it should have every event of its topic, run its commands as they are. Otherwise add --attributes for its subscription's filter, or --from for the time when the subscription was created. If the consumer was given a history since the backup, run inbox-history again first";
   }
 }

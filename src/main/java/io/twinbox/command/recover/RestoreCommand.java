@@ -136,7 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     database.begin(given, null);
     say(
-        "It has lost what happened after %s."
+        "The database has lost everything after %s."
             .formatted(database.backup().truncatedTo(ChronoUnit.SECONDS)));
     List<String> unread = database.unreadTopics();
     if (!unread.isEmpty()) {
@@ -197,10 +197,10 @@ public final class RestoreCommand implements Callable<Integer> {
         Lines.wrap(
             out,
             "  ",
-            "Nothing to store for now. This consumer may still have lost events. If they came from a service, that service has to emit them again. If they came from another consumer's handler, they come back by themselves.",
+            "Nothing to store for now. This consumer may still have lost events. If they came from a service, that service has to emit them again. If they came from another consumer's handler, they are emitted again automatically.",
             2);
       } else if (problem != null) {
-        Lines.wrap(out, "  ", "It is left paused, because %s.".formatted(problem), 2);
+        Lines.wrap(out, "  ", "This consumer stays paused, because %s.".formatted(problem), 2);
       }
       if (problem != null && commit.isConfirmed()) {
         database.pause(

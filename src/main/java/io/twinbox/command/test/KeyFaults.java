@@ -22,7 +22,7 @@ import java.util.Set;
 final class KeyFaults {
 
   private static final String TWO_PAYLOADS =
-      "different events have the event_key %s, so only the first was sent. ";
+      "different events have the event_key %s, so only the first was emitted. ";
 
   static final String QUERY_KEY_CLASH =
       TWO_PAYLOADS
@@ -30,14 +30,13 @@ final class KeyFaults {
           + " joined row. Compute a sum from all of its rows, not only those after @since";
   static final String TEST_KEY_CLASH = TWO_PAYLOADS + "Give each event its own key";
   static final String HANDLER_KEY_CLASH =
-      "the handler emits different events with the event_key %s, so only the first was sent. Add"
+      "the handler emits different events with the event_key %s, so only the first was emitted. Add"
           + " what tells them apart to the key, such as the number of the line";
 
   private static final String NEW_KEY =
       "reading the same rows again%s gives a new event, with the event_key %s, so the rows would be applied twice. Build the key only from the rows' own columns: not from GENERATE_UUID(), RAND(), ROW_NUMBER(), the current time, @since, or the rows that @since happens to select";
   private static final String NEW_PAYLOAD =
-      "reading the same rows again%s gives the event_key %s another payload, which would not be"
-          + " sent. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
+      "reading the same rows again%s gives the event_key %s another payload, which would not be emitted. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
           + " Compute a sum from all of its rows, not only those after @since";
 
   /** A clock shift of about a day that also changes the hour, minute, second and fraction. */

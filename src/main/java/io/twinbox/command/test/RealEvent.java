@@ -49,7 +49,7 @@ public final class RealEvent {
     event.values().removeIf(Objects::isNull);
     event.replaceAll((part, value) -> readable(value));
     Map<String, Object> test = new LinkedHashMap<>();
-    test.put("name", "Event %s takes effect".formatted(id));
+    test.put("name", "Event %s is applied".formatted(id));
     test.put("events", List.of(event));
     test.put("expect", Map.of());
     return (reason == null ? "" : "# It failed: %s\n".formatted(reason))

@@ -22,8 +22,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class Rehearsal {
 
   private static final String LAST_EVENTS = SqlResources.read("sql/commands/test/last-events.sql");
-  private static final String DEAD_LETTERS = SqlResources.read("sql/commands/test/dead-letters.sql");
-  private static final String DELETED_ROWS = SqlResources.read("sql/commands/test/deleted-rows.sql");
+  private static final String DEAD_LETTERS =
+      SqlResources.read("sql/commands/test/dead-letters.sql");
+  private static final String DELETED_ROWS =
+      SqlResources.read("sql/commands/test/deleted-rows.sql");
   private static final String EFFECT = SqlResources.read("sql/commands/test/effect.sql");
 
   private static final int MAX_DEAD_LETTERS = 1_000;
@@ -111,7 +113,7 @@ public final class Rehearsal {
     return compared == 0
         ? "None of the %d events could be compared. Rehearse other events with --last, or write a test"
             .formatted(events)
-        : "%d of %d events have another effect".formatted(different, compared);
+        : "%d of %d events have a different effect".formatted(different, compared);
   }
 
   /** Runs the edited handler on each dead letter, and prints how many pass and why others fail. */
@@ -124,7 +126,11 @@ public final class Rehearsal {
     for (Map<String, Object> letter : letters) {
       String response = (String) letter.get("response");
       if (edited.makesCalls() && response == null) {
-        note(others, "Not tried, because the response to their call is not stored", letter, "");
+        note(
+            others,
+            "Dead letters skipped, because the response to their call is not stored",
+            letter,
+            "");
         continue;
       }
       try {
@@ -136,7 +142,9 @@ public final class Rehearsal {
         passed++;
       } catch (IllegalStateException e) {
         String reason =
-            SqlState.isTransient(e) ? "Not tried, because others use their rows" : "Still rejected";
+            SqlState.isTransient(e)
+                ? "Dead letters skipped, because another transaction has locked their rows"
+                : "Still rejected";
         note(others, reason, letter, ": " + e.getMessage());
       }
     }
@@ -166,7 +174,10 @@ public final class Rehearsal {
       before = effect(deployed, event);
       after = effect(edited, event);
     } catch (IllegalStateException e) {
-      return skip("Skipped, because others use their rows", event, ": " + e.getMessage());
+      return skip(
+          "Skipped, because another transaction has locked their rows",
+          event,
+          ": " + e.getMessage());
     }
     if (before.equals(after) && after.rejection == null) {
       return Differences.NONE;
@@ -177,7 +188,7 @@ public final class Rehearsal {
     List<String> differences = new ArrayList<>();
     if (before.key != null && after.key != null && !before.key.equals(after.key)) {
       differences.add(
-          "has the key %s instead of %s, so it could take effect again"
+          "has the message key %s instead of %s, so it could be applied again"
               .formatted(after.key, before.key));
     }
     // A changed message key must always be printed. So do not mark the event as fixed, because only

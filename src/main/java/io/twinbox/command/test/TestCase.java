@@ -252,7 +252,7 @@ final class TestCase {
           file.note(
               test.get("given"),
               "produce rejects a row that the query finds: " + reason,
-              "In production it has no effect. Correct the row, or the query.");
+              "In production, this row would not become an event. Correct the row, or the query.");
       if (!toleratesRejectedRows) {
         throw new IllegalArgumentException(rejected.toString());
       }

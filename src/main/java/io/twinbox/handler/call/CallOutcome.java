@@ -8,7 +8,7 @@ import java.sql.Timestamp;
 public final class CallOutcome {
 
   static final String SETTLE =
-      "Look at the service, then run call-answer or call-never-made. The latter is only safe if the service has carried out no request of the call";
+      "Look at the service, then run call-answer or call-never-made. The latter is only safe if the service has acted on no request of the call";
 
   /** The start time that identifies this attempt's call, or null if no call was needed. */
   public Timestamp began;
@@ -39,7 +39,7 @@ public final class CallOutcome {
     if (response == null && isOpen) {
       throw new RetryException(
           Retry.NEVER,
-          "The message's call may have taken effect, and call.camel.yaml has been removed since. "
+          "The service may have acted on the message's call, and call.camel.yaml has been removed since. "
               + SETTLE);
     }
   }

@@ -104,7 +104,7 @@ final class HostThrottle {
     pausedUntil = Collections.max(List.of(pausedUntil, end));
     if (isNew) {
       log.warn(
-          "All calls to {} are paused until {}, because it has answered several unrelated messages with status {} and Retry-After.",
+          "All calls to {} are paused until {}, because it has responded to several unrelated messages with status {} and Retry-After.",
           host,
           end.truncatedTo(ChronoUnit.SECONDS),
           failure.status());

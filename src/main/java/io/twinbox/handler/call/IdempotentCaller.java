@@ -46,7 +46,7 @@ public class IdempotentCaller {
   private static final String SETTINGS_CHANGED =
       "The call's outcome is unknown, and its settings have changed since, so a repeat might reach another account. Find out which of these has changed: %s";
   private static final String NOT_REPEATED =
-      "The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the"
+      "The service may have acted on the call, and with repeat-call=0s it is never repeated. Look at the"
           + " service, then run call-answer or call-never-made";
 
   private final RequestRunner route;
@@ -164,7 +164,7 @@ public class IdempotentCaller {
   private static RetryException unsafeToRepeat(CallRecord recorded) {
     return new RetryException(
         Retry.NEVER,
-        "The call with key %s (plus any suffix that call.camel.yaml adds) may have taken effect at %s, and %s. %s%s"
+        "The call with key %s (plus any suffix that call.camel.yaml adds) may have succeeded at %s, and %s. %s%s"
             .formatted(
                 recorded.key(),
                 recorded.firstMade(),

@@ -72,7 +72,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);
     if (StrictMode.isOn(getCamelContext()) && inexact.find()) {
       throw new IllegalArgumentException(
-          "`%s` would take 100.75 for 100. Calculate in SQL, and compare in a `choice`"
+          "`%s` would treat 100.75 as 100. Calculate in SQL, and compare in a `choice`"
               .formatted(inexact.group(1)));
     }
   }

@@ -45,8 +45,7 @@ public final class Lookups {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String LOOKUP_CHANGED =
-      "A lookup of the call has other values than in an earlier attempt, and finds other rows. That"
-          + " attempt may have taken effect, so the call is not repeated. Look at the service, make the missing requests by hand, and run call-answer";
+      "A lookup of the call has other values than in an earlier attempt, and finds other rows. The service may have acted on that attempt, so the call is not repeated. Look at the service, make the missing requests by hand, and run call-answer";
 
   private final Database database;
   private final Map<String, Lookup> used = new HashMap<>();

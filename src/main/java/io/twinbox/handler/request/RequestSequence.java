@@ -34,7 +34,7 @@ public final class RequestSequence {
   private static final String PROPERTY = "call";
 
   private static final String SAME_KEY =
-      "This request has the same URL and key as an earlier one, which was carried out. The service"
+      "This request has the same URL and key as an earlier one, which has succeeded. The service"
           + " would skip it, so it was not sent. Give each request its own Idempotency-Key, in a"
           + " `split` as ${header.Idempotency-Key}/${exchangeProperty.CamelSplitIndex}";
 

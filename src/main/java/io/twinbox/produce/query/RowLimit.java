@@ -226,7 +226,7 @@ public final class RowLimit {
     } else {
       throw new IllegalStateException(
           at
-              + "has cut off the result. A run queues only the rows within it, and does not move the watermark. Remove the LIMIT, and the next run reads the rest."
+              + "has cut off the result. A run emits only the rows within it, and does not move the watermark. Remove the LIMIT, and the next run reads the rest."
               + " If you want only the top %1$d, use QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= %1$d instead"
                   .formatted(limit.rows()));
     }

@@ -343,7 +343,7 @@ class CallTest extends TwinboxTest {
   void aCallWhoseIdempotencyKeyMayHaveExpiredWaitsForAnOperatorToSupplyTheResponse() {
     callWithUnknownOutcome("24 hours");
     assertThat(reasonOfDeadLetter())
-        .containsSubsequence("The call with key INV-1 ", "may have taken effect at ");
+        .containsSubsequence("The call with key INV-1 ", "may have succeeded at ");
     assertThat(
             jdbc.queryForObject(
                 "SELECT call_repeat(array_agg(id), false, 'x') FROM inbox_dead", Long.class))
@@ -361,7 +361,7 @@ class CallTest extends TwinboxTest {
     publish(payload, Map.of("outbox_id", "old", "outbox_created_at", "2020-01-01T00:00:00Z"));
     publish(payload, Map.of("outbox_id", "recent", "outbox_created_at", now));
 
-    assertThat(reasonOfDeadLetter()).containsSubsequence("key old ", "may have taken effect at 20");
+    assertThat(reasonOfDeadLetter()).containsSubsequence("key old ", "may have succeeded at 20");
     eventually().until(() -> count("charge") == 1);
     assertThat(provider.requests()).extracting(Request::key).containsExactly("recent");
   }
