@@ -393,12 +393,12 @@ class DevCommandsTest implements LocalBackends {
     assertThat(findings)
         .extracting(Finding::problem)
         .containsExactly(
-            "lack the datasets that the query of orders reads",
-            "lack subscription = \"orders-ledger-2\" for orders-ledger",
+            "This file seems to lack the datasets that the query of orders reads",
+            "This file seems to lack subscription = \"orders-ledger-2\" for orders-ledger",
             "kustomize would give KEDA a wrong topic.name or subscription.name",
             "This folder is not deployed",
             "No process here runs handle.camel.yaml",
-            "lack a topic or consumer with the key audit");
+            "This file seems to lack a topic or consumer with the key audit");
   }
 
   private void givenTest(String test) throws IOException {

@@ -92,7 +92,7 @@ class ReconcileSpanTest extends TotalsTestBase {
 
     Files.delete(topicDir.resolve("query.sql"));
     run("reconcile", consumer.toString(), "--csv=" + csv);
-    assertThat(csv).content().contains("not listed: Rows may not have been sent yet");
+    assertThat(csv).content().contains("not listed: Rows may not have been emitted yet");
   }
 
   @ParameterizedTest

@@ -34,7 +34,7 @@ class ReconcileOptInTest {
     assertThat(check())
         .containsExactly(
             "The nightly reconcile has no permission to read the consumer's tables",
-            "lack reconcile = true for orders-billing");
+            "This file seems to lack reconcile = true for orders-billing");
 
     ShopCopy.edit(deploy.resolve("main.tf"), "reconcile = false", "reconcile = true");
     ShopCopy.addReconcileDatasets(deploy);

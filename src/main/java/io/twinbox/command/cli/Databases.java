@@ -79,7 +79,9 @@ public final class Databases {
   private static boolean hasEvents(DataSource outbox, String topic) {
     return new NamedParameterJdbcTemplate(outbox)
         .queryForObject(
-            SqlResources.read("sql/commands/restore/has-topic.sql"), Map.of("topic", topic), Boolean.class);
+            SqlResources.read("sql/commands/restore/has-topic.sql"),
+            Map.of("topic", topic),
+            Boolean.class);
   }
 
   /** Returns the consumer's database, which may be the primary one. */

@@ -83,7 +83,8 @@ public final class InboxCopy {
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
     List<String> pause =
-        inbox.queryForList(SqlResources.read("sql/commands/history/pause.sql"), parameters, String.class);
+        inbox.queryForList(
+            SqlResources.read("sql/commands/history/pause.sql"), parameters, String.class);
     isPaused = !pause.isEmpty();
     if (isPaused && pause.get(0) != null) {
       throw new IllegalStateException(
@@ -92,7 +93,9 @@ public final class InboxCopy {
     }
     Boolean running =
         inbox.queryForObject(
-            SqlResources.read("sql/commands/restore/consumer-is-running.sql"), parameters, Boolean.class);
+            SqlResources.read("sql/commands/restore/consumer-is-running.sql"),
+            parameters,
+            Boolean.class);
     if (!isPaused && Boolean.TRUE.equals(running)) {
       throw new IllegalStateException(
           "consume was running during the last 15 seconds. Pause it with pause --wait, and try again.");

@@ -155,7 +155,9 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(count("inbox_dead WHERE key = 'partly' AND replay")).isZero();
 
     operate("call-start-over", Map.of("ids", "partly", "reason", "It was only a login"));
-    assertThat(begin("partly")).returns("partly/2", CallRecord::key).returns(false, CallRecord::partlyDone);
+    assertThat(begin("partly"))
+        .returns("partly/2", CallRecord::key)
+        .returns(false, CallRecord::partlyDone);
   }
 
   @ParameterizedTest
@@ -296,7 +298,9 @@ class OpenCallsTest extends TwinboxTest {
     end("refused", begin("refused"), true);
     repeatCall(Duration.ofHours(23));
 
-    assertThat(begin("unknown")).returns(true, CallRecord::forgotten).returns(true, CallRecord::atMostOnce);
+    assertThat(begin("unknown"))
+        .returns(true, CallRecord::forgotten)
+        .returns(true, CallRecord::atMostOnce);
     end("refused", begin("refused"), false);
     assertThat(begin("refused").forgotten()).as("the new setting's own call").isFalse();
   }
@@ -307,7 +311,9 @@ class OpenCallsTest extends TwinboxTest {
     store("E1", 0, 0, "now");
     jdbc.execute("SELECT inbox_restore_calls('ledger', now(), true, '0', 'INC-1')");
 
-    assertThat(begin("E1")).returns(true, CallRecord::forgotten).returns(false, CallRecord::maybeBusy);
+    assertThat(begin("E1"))
+        .returns(true, CallRecord::forgotten)
+        .returns(false, CallRecord::maybeBusy);
     assertThat(
             new JdbcTemplate(as("maintain"))
                 .queryForObject(
