@@ -1,4 +1,4 @@
--- Sums the BigQuery and PostgreSQL amounts of each group, saves the groups that differ, and returns the overall sums per currency.
+-- Sums the expected and the booked amounts of each group, saves the groups that differ, and returns the overall sums per currency.
 WITH summed AS MATERIALIZED (
   SELECT names, total, sum(bigquery) FILTER (WHERE abs(bigquery) < 'Infinity') AS bigquery, sum(postgres) FILTER (WHERE abs(postgres) < 'Infinity') AS postgres,
          CASE WHEN max(abs(coalesce(bigquery, postgres))) >= 'Infinity' THEN 'NaN'

@@ -4,7 +4,8 @@ SET timezone = 'UTC';
 -- Raise an error if a row-level security policy would hide rows from the totals.
 SET row_security = off;
 
--- twinbox_amount has one row for each amount that the BigQuery or the PostgreSQL totals query returns.
+-- twinbox_amount has one row for each amount that either totals query returns. The column bigquery holds the expected amount, even if that
+-- comes from PostgreSQL.
 CREATE TEMPORARY TABLE twinbox_amount (names text[] COLLATE "C", total int, bigquery numeric, postgres numeric, watermark timestamptz);
 
 CREATE TEMPORARY TABLE twinbox_difference (pair text, names text[] COLLATE "C", total int, bigquery numeric, postgres numeric);

@@ -1,4 +1,4 @@
--- Lists the groups whose amounts differ between BigQuery and PostgreSQL, as saved by compare-amounts.sql.
+-- Lists the groups whose expected and booked amounts differ, as saved by compare-amounts.sql.
 SELECT names, total, bigquery, postgres
 FROM twinbox_difference
 WHERE pair = :pair

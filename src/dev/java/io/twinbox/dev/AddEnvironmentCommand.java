@@ -131,7 +131,10 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     return tag.find() ? overlay.replaceFirst("newTag: .*", tag.group()) : overlay;
   }
 
-  /** Returns a distinct namespace, so that deploying to the wrong cluster replaces nothing. */
+  /**
+   * Returns a distinct namespace, so that a deployment to the wrong cluster replaces nothing, and
+   * cannot use that cluster's Secrets.
+   */
   private String namespace() {
     Matcher namespace = Pattern.compile("(?m)^namespace: *['\"]?([\\w-]+)").matcher(firstOverlay());
     return (namespace.find() ? namespace.group(1) : "twinbox") + "-" + name;

@@ -26,7 +26,7 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.dao.DataAccessException;
 
-/** Runs all topics and consumers of a project on this machine, and restarts them after edits. */
+/** Runs a project's topics and consumers locally, and reloads or restarts them after edits. */
 public final class ProjectRun implements AutoCloseable {
 
   /** The preferred port of the embedded PostgreSQL. If it is in use, a free port is chosen. */

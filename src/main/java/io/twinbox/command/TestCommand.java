@@ -91,6 +91,7 @@ final class TestCommand implements Callable<Integer> {
     from = id;
   }
 
+  /** Creates the command. {@code local} is null outside twinbox-dev.jar. */
   TestCommand(Environment environment, LocalBackends local) {
     this.local = local;
     this.environment = environment;

@@ -23,7 +23,10 @@ final class Delivery implements SafeCopyProperty {
     /** Applies or stores the message, and throws if it can do neither. */
     void attempt(Delivery delivery);
 
-    /** Returns false once the source stops. Messages that have not started are then nacked. */
+    /**
+     * Returns false once the source stops. Fresh messages that have not started are then nacked,
+     * and a failure to store a message is no longer retried.
+     */
     boolean isOpen();
 
     /** Whether the database may have been restored since the message was read from it. */

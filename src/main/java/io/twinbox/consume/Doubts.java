@@ -47,8 +47,8 @@ class Doubts {
   }
 
   /**
-   * Throws if the database was put on hold after the attempt began. Call this in a transaction,
-   * because a restore is detected when a connection is opened.
+   * Throws if the database is on hold, or was put on hold since a stored message was claimed.
+   * Outside a transaction this can miss a restore, which is detected when a connection is opened.
    */
   void requireNoHold(Delivery delivery) {
     if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {

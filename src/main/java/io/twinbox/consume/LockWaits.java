@@ -35,7 +35,10 @@ class LockWaits {
 
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
-  /** Shared transactions give up sooner, because they often deadlock with each other. */
+  /**
+   * Shared transactions give up sooner, because they deadlock if they change the same rows in a
+   * different order.
+   */
   private static final Duration MAX_BATCH_WAIT = Duration.ofMillis(100);
 
   private record Transaction(int pid, long began, Duration maxWait, boolean mayWaitLonger) {}

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * ordering key is alone in its queue. A queue is either ready or assigned to one worker, so its
  * messages stay in order, and a slow message delays no other ordering key.
  *
- * <p>Ready queues are served round-robin. See "How a message gets a thread" in
- * docs/architecture.md.
+ * <p>Stored messages and a few draining queues go first. The other ready queues are served
+ * round-robin. See "How a message gets a thread" in docs/architecture.md.
  */
 final class MessageScheduler {
 

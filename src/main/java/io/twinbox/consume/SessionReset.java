@@ -9,8 +9,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Resets the database session after each message, so that a search path or role that a handler has
- * set does not leak to the next message. It also follows a rollback, which keeps advisory locks.
+ * Resets the database session after each transaction, so that a search path or role that a handler
+ * has set does not leak to the next transaction. The reset also follows a rollback, because a
+ * rollback alone would keep advisory locks.
  */
 @Component
 @ConditionalOnRouteSet("consume")

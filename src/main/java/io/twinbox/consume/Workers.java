@@ -115,7 +115,8 @@ class Workers implements DisposableBean {
         throw Delivery.mishandled();
       }
     } catch (RuntimeException | Error e) {
-      // Store the message here if the route has failed to, for example because a user edited it.
+      // Store the message here if the route has failed to. A user's edit can cause that, and so can
+      // state that the handler has left in its exchange.
       deadLetters.store(delivery, null, e);
     } finally {
       // Without calls, permits only make messages from Pub/Sub alternate with stored messages.

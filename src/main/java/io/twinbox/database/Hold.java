@@ -110,7 +110,7 @@ public final class Hold {
 
   /**
    * Returns the time before which events are in doubt, meaning that a database restore may have
-   * erased the record of their external calls. Returns null if no events are in doubt.
+   * erased the record of their calls or follow-up events. Returns null if no events are in doubt.
    */
   public Instant doubtUntil() {
     return state.doubtUntil;

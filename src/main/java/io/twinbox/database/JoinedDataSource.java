@@ -40,7 +40,10 @@ public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
         : null;
   }
 
-  /** A connection proxy that ignores commits, so that ordinary JDBC code works in a handler. */
+  /**
+   * A connection proxy that ignores commits, so that ordinary JDBC code works in a handler. That
+   * code's changes are committed with the message instead.
+   */
   private abstract static class Shared extends AbstractInvocationHandler {
 
     abstract Connection target() throws SQLException;

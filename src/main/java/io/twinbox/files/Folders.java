@@ -64,7 +64,8 @@ public final class Folders {
       if (!Files.isSymbolicLink(child)) {
         collect(child, seen, folders, links);
       } else if (!real(dir).startsWith(real(child))
-          // Follow only symlinks to topics or consumers. Others may lead to a whole disk.
+          // Follow only symlinks to topics or consumers. Others may lead to another project, or to
+          // a whole disk.
           && (hasOwnFiles(child) || name(child).equals(TOPICS) || name(dir).equals(TOPICS))) {
         links.add(child);
       }

@@ -74,7 +74,10 @@ record People(List<String> viewers, List<String> operators) {
         StandardClaimNames.EMAIL);
   }
 
-  /** Returns whether the e-mail address is verified. Entra ID says so in the claim xms_edov. */
+  /**
+   * Returns whether the e-mail address is verified. Entra ID says so in the claim xms_edov, which
+   * covers only the address in the ID token, so the token must have an address.
+   */
   private static boolean isVerified(OidcUser person) {
     OidcIdToken token = person.getIdToken();
     return person.getEmailVerified() != null

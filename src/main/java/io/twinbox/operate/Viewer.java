@@ -76,7 +76,10 @@ final class Viewer {
     private static final Set<RequestType> TYPES =
         Set.of(RequestType.VERSION, RequestType.LIST, RequestType.SEARCH, RequestType.READ);
 
-    /** The JMX operations open to viewers. Route dumps that could reveal secrets are left out. */
+    /**
+     * The JMX operations open to viewers, by domain and type. Other route dumps are left out,
+     * because they can resolve placeholders, and so reveal secrets.
+     */
     private static final Map<String, Set<String>> OPERATIONS =
         Map.of(
             "io.twinbox:Console", Set.of("describe", "run", "otherTopics"),

@@ -17,7 +17,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Fails a run of `produce` before it emits anything if it would exceed max-events. */
+/**
+ * Fails a run of `produce` before it emits anything if it has more new events than
+ * twinbox.produce.max-events allows.
+ */
 @Component("eventLimit")
 @ConditionalOnRouteSet("produce")
 public class EventLimit {

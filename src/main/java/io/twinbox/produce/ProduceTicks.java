@@ -33,7 +33,10 @@ public class ProduceTicks {
     this.hasQuery = !source.isEmpty() && Folders.hasQuery(TopicSettings.folder(settings));
   }
 
-  /** Records when `produce` is next due, so that a CronJob that never starts can be noticed. */
+  /**
+   * Records when `produce` is next due. This also runs in the route set maintain, because a CronJob
+   * that never starts cannot report that it is due.
+   */
   @Scheduled(fixedDelayString = "1m")
   void report() {
     try {

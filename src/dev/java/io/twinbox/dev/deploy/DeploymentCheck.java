@@ -157,7 +157,10 @@ public final class DeploymentCheck {
     }
   }
 
-  /** Warns if main.tf lacks what the folder needs. It never fails, as inputs may be computed. */
+  /**
+   * Reports what main.tf lacks for the folder. These are only warnings, because Terraform may
+   * compute its inputs.
+   */
   private void checkTerraform(Environment environment, String name, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
     String terraform = withoutHashComments(file);

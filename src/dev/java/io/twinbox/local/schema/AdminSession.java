@@ -25,7 +25,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** An administrator's transaction in a deployed database. Closing without a commit rolls back. */
 public final class AdminSession implements AutoCloseable {
 
-  /** Sets short timeouts, so that this session's locks cannot block production for long. */
+  /**
+   * Sets short timeouts, because it is better to fail than to keep handlers and services waiting
+   * behind a lock.
+   */
   private static final String SETTINGS =
       "RESET ROLE; RESET ALL; SET lock_timeout = '5s'; SET statement_timeout = '30s'";
 

@@ -153,7 +153,8 @@ final class Loader {
     if (setting.matches()) {
       runWithRoles(step.with("ALTER DATABASE %s %s".formatted(database, setting.group(2))));
     } else if (owner.matches() && !step.is(SKIPPED)) {
-      // Turn OWNER TO into GRANT ALL, because an owner would need permissions that a dump omits.
+      // Skip OWNER TO, because an owner would need permissions that a dump omits. Use GRANT ALL
+      // instead, so that the members of the owning role keep their access.
       String kind = owner.group(1).replaceFirst("(?i)VIEW", "TABLE");
       if (kind.matches("(?i)TABLE|SEQUENCE|SCHEMA|FUNCTION|PROCEDURE")
           && !owner.group(2).matches("(?i)IF EXISTS .*")) {

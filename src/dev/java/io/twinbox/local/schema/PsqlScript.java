@@ -164,7 +164,10 @@ final class PsqlScript {
     private int line = 1;
     private int firstLine;
 
-    /** Count open parentheses and BEGIN or CASE blocks, in which a semicolon ends no statement. */
+    /**
+     * These two fields count open parentheses and, only in a routine, open BEGIN and CASE blocks. A
+     * semicolon inside them does not end the statement.
+     */
     private int depth;
 
     private int blocks;

@@ -23,7 +23,10 @@ public final class TeamSchema {
   private final ThrowawayServer server;
   final PsqlScript script;
 
-  /** The dumps that contain Twinbox's tables, which are skipped as their version may differ. */
+  /**
+   * The dumps that also contain Twinbox's tables. Their statements about Twinbox's objects are
+   * skipped, because they may be from another version.
+   */
   private final Set<Path> dumpsWithTwinbox = new HashSet<>();
 
   private String home = "public";

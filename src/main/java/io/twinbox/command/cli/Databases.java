@@ -63,7 +63,10 @@ public final class Databases {
     return StringUtils.hasText(inboxUrl);
   }
 
-  /** Uses the consumer's database as the outbox too, if only it has the topic's events. */
+  /**
+   * Uses the consumer's database as the outbox too, if the topic's events are only there. That
+   * happens when a handler emits them.
+   */
   public Databases forTopic() throws SQLException {
     String topic = environment.getProperty("topic.name", "");
     if (!hasSeparateInbox() || hasEvents(primary(), topic) || !hasEvents(inbox(), topic)) {

@@ -8,7 +8,10 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** Stores a topic's past events for a consumer, and reports how many will cause a call. */
+/**
+ * Stores a topic's past events in an open transaction on the consumer's database, and reports how
+ * many will cause a call.
+ */
 final class HistoryInbox {
 
   /** The numbers of past events with and without a call, as count-calls.sql returns them. */

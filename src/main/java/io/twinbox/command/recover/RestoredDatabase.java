@@ -125,8 +125,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Begins the transaction, and marks the calls between the backup and {@code stopped} as in doubt.
-   * A null {@code stopped} means now.
+   * Begins the transaction, records the time between the backup and {@code stopped} as in doubt,
+   * and marks the affected events in the outbox. A null {@code stopped} means now.
    */
   void begin(Instant given, Instant stopped) throws SQLException {
     begin();
@@ -217,6 +217,7 @@ final class RestoredDatabase implements AutoCloseable {
     return jdbc;
   }
 
+  /** Closes the connection, which rolls back whatever is not committed, such as a dry run. */
   @Override
   public void close() throws SQLException {
     connection.close();

@@ -25,6 +25,7 @@ public final class SourceRows {
   private final long maxBytesBilled;
   private final Consumer<String> report;
 
+  /** Prepares the query. {@code maxBytesBilled} limits each step, not the whole read. */
   public SourceRows(
       Environment environment, Path file, long maxBytesBilled, Consumer<String> report) {
     this.runner = new QueryRunner(environment, READ_LESS);

@@ -48,7 +48,10 @@ final class KeyFaults {
 
   private final TestFile file;
 
-  /** The payloads that the query has returned so far for each event key. */
+  /**
+   * The payloads that the query has returned so far for each event key. A key with several payloads
+   * is not reported from here, because the outbox reports it.
+   */
   private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
   private final Set<String> reportedKeys = new HashSet<>();

@@ -7,7 +7,10 @@ import java.util.Map;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
-/** A transaction manager for tests, which runs each message's transaction as a savepoint. */
+/**
+ * Production's transaction manager, adapted to a {@link Sandbox}, which never commits. Camel and
+ * Spring see a transaction for each message, but the database sees a savepoint.
+ */
 final class SavepointTransactions extends GuardedTransactionManager {
 
   private static final long serialVersionUID = 1;

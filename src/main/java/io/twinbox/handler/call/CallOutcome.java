@@ -25,7 +25,10 @@ public final class CallOutcome {
   /** Whether the call has failed after one of its requests had succeeded. */
   public boolean partlyDone;
 
-  /** Discards the call's saved lookup results. It runs when a failed message is stored. */
+  /**
+   * Discards the saved lookup results of a call that has sent no write request. It runs in the
+   * transaction that stores the message, if the attempt fails after its call.
+   */
   public Runnable releaseRows = () -> {};
 
   /**

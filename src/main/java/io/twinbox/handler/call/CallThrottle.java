@@ -17,7 +17,7 @@ import org.apache.hc.core5.http.HttpStatus;
 
 /**
  * Decides when the next message may call the external service, by handing out {@link Permit}s. A
- * message without a permit occupies no worker, and is not acknowledged.
+ * message that waits for a permit occupies no worker, and is not acknowledged.
  *
  * <p>If the route has one host, permits follow that host's {@link HostThrottle}. With several
  * hosts, a message's host is known only just before its request, and the message is stored if that
@@ -188,7 +188,8 @@ public final class CallThrottle {
           return Retry.NEVER;
         }
         losses.refund();
-        // Treat 403 as a possible outage, because a revoked API key causes it for every call.
+        // Treat 403 as only a possible outage: a revoked API key causes it for every call, but a
+        // single forbidden payment may cause it too.
         if (!failure.isOutage() && failure.status() != HttpStatus.SC_FORBIDDEN) {
           host.responded(now);
           return Retry.COUNTED;
@@ -205,7 +206,10 @@ public final class CallThrottle {
       }
     }
 
-    /** Makes an unused permit available to the next message. Does nothing for a used permit. */
+    /**
+     * Makes the permit available to the next message, unless its call has recorded an outcome for
+     * the host. A time slot that a request has used is not returned.
+     */
     public void release() {
       synchronized (CallThrottle.this) {
         if (isSpent) {

@@ -56,7 +56,7 @@ class OpenCalls {
    * @param began the start time, which identifies the new attempt
    * @param waived whether an operator has decided to apply the message without its call
    * @param atMostOnce whether the new attempt or the open attempt has repeat-call=0s
-   * @param finalError the error that made the message a dead letter, or null
+   * @param finalError the error that has left an at-most-once call to an operator, or null
    * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the saved lookup results of earlier attempts as JSON, or null
    * @param doubt why the call is in doubt after a restore, or null

@@ -225,8 +225,8 @@ record TypedValues(
     } else if (types.mayBeDivided(i)) {
       decimal = !types.isStoredAsInteger(database, i);
     } else {
-      // Bind a whole number as a decimal only in a product, which could overflow, or to keep the
-      // zeros of 2.00. Other whole numbers stay integers, so that PostgreSQL can use an index.
+      // Bind a whole number as a decimal in a product, which could overflow, or to keep the zeros
+      // of 2.00. The remaining numbers stay integers, so that PostgreSQL can use an index.
       decimal = scaled || number.scale() > 0;
     }
     if (decimal && types.accepts(database, i, "numeric")) {

@@ -34,7 +34,10 @@ public final class CallException extends RuntimeException {
     return outage;
   }
 
-  /** Returns true for status 429, and for 403 with Retry-After, which some services use instead. */
+  /**
+   * Returns true for status 429, and for 403 with Retry-After, which some services use instead.
+   * That header is what makes a 403 count as an outage.
+   */
   public boolean isRateLimit() {
     return status == HttpStatus.SC_TOO_MANY_REQUESTS
         || (status == HttpStatus.SC_FORBIDDEN && outage);

@@ -195,7 +195,10 @@ public final class RequestSequence {
     return hasSent;
   }
 
-  /** Discards saved lookup results that no request has used, so the next attempt reads new ones. */
+  /**
+   * Discards the saved lookup results that the service cannot have acted on, so that the next
+   * attempt reads current rows.
+   */
   public void releaseRows() {
     lookups.release();
   }

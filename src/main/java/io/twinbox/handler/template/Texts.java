@@ -157,7 +157,7 @@ public final class Texts {
     return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
   }
 
-  /** Marks a string as trusted text from the route, which is not escaped. */
+  /** Marks a string as trusted text from the route, which may form a request's syntax. */
   public Object own(Object constant) {
     return constant instanceof String text && find(text) == null
         ? join(List.of(new Own(text)))

@@ -225,7 +225,8 @@ public final class QueryTables {
   /**
    * Returns the query with its tables replaced.
    *
-   * @param isPartitioned decides which table of a join an unqualified _PARTITIONTIME belongs to
+   * @param isPartitioned decides which table of a join an unqualified _PARTITIONTIME belongs to,
+   *     because schema files do not say that
    * @param rows returns the SQL that replaces a table, or null to keep the table. If its second
    *     argument is true, the SQL must include the pseudo-columns, prefixed with {@link #PREFIX}
    */

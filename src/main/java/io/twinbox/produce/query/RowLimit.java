@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 /**
  * Prevents a LIMIT in a topic's query from silently losing events. One extra row is requested. If
  * it arrives, the run fails, so that the watermark does not pass unread rows. A query ordered by
- * its watermark may reach its LIMIT, because the next run continues where it stopped.
+ * its watermark may reach its LIMIT, because the next run continues where it stopped. In both
+ * cases, the rows within the LIMIT are emitted.
  *
  * <p>A subquery's LIMIT cannot be raised in this way. If the subquery supplies the events, rather
  * than only filtering them, a result with exactly LIMIT rows is treated as truncated.
