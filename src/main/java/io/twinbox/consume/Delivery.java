@@ -65,7 +65,7 @@ final class Delivery implements SafeCopyProperty {
 
   final CallOutcome call = new CallOutcome();
 
-  /** The permit to call the external service. The worker releases it after the attempt. */
+  /** The permit to call the external service, which is acquired before the attempt. */
   Permit permit;
 
   /** Stays true after a failed call, so the handler cannot run even if a route hides the error. */

@@ -90,10 +90,12 @@ final class MessageScheduler {
     } else if (!delivery.isStored()) {
       queue.messages.addLast(delivery);
     } else if (queue.head().isStored() && queue.messages.size() <= MAX_HELD_BACK) {
+      // The stored message at the head has just committed, and has claimed this successor. Put the
+      // successor ahead of the fresh messages. release() is about to remove the old head.
       queue.messages.addFirst(delivery);
     } else {
-      // Give the stored message its own queue. The inbox then stores the later messages of its
-      // ordering key behind it, instead of letting them fill Pub/Sub's flow control.
+      // Give the stored message a second queue. SQL keeps the order: it holds back the fresh
+      // messages of the first queue, which are then stored instead of piling up in memory.
       makeReady(new KeyQueue(null, new ArrayDeque<>(List.of(delivery))));
     }
   }
@@ -152,10 +154,7 @@ final class MessageScheduler {
         : List.of(new Assignment(queue, List.of(first)));
   }
 
-  /**
-   * Removes the next queue that has memory and a permit, or returns null. A stored message begins
-   * even during a pause, because claiming it has already used up one of its attempts.
-   */
+  /** Removes the next queue that has memory and a permit, or returns null. A stored message begins even during a pause, because claiming it may already have used up one of its attempts. */
   private KeyQueue removeNext() {
     boolean paused = !pause.tryBegin();
     KeyQueue next =
@@ -222,10 +221,7 @@ final class MessageScheduler {
     return first.permit != null;
   }
 
-  /**
-   * Waits for permits for stored messages, which meanwhile get every second permit. Permits are
-   * acquired before the messages are claimed, because a claim expires after a minute.
-   */
+  /** Waits for permits for stored messages, which meanwhile get every second permit. Permits are acquired before the messages are claimed, because a claim expires after a minute or two. */
   synchronized List<Permit> awaitPermitsForStored(int limit, Duration timeout)
       throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();

@@ -179,7 +179,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return delivery;
   }
 
-  /** The source of a stored message. If its attempt records no result, it is due in a minute. */
+  /** The source of a stored message. If an attempt records no result, the message's claim expires. */
   private final class StoredSource implements Delivery.Source {
 
     private final Map<String, Object> row;

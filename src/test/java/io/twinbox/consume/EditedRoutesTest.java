@@ -395,7 +395,7 @@ class EditedRoutesTest extends TwinboxTest {
               message(payload, Map.of("outbox_id", "odd"), ""),
               message("other", Map.of("outbox_id", "other"), "")));
       MessageScheduler lanes = camel.getRegistry().findSingleByType(Workers.class).lanes();
-      eventually().untilAsserted(() -> assertThat(lanes).extracting("open", COLLECTION).hasSize(2));
+      eventually().untilAsserted(() -> assertThat(lanes).extracting("ready", COLLECTION).hasSize(2));
     }
     awaitAcknowledgements();
   }

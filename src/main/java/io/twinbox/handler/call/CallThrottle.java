@@ -100,7 +100,7 @@ public final class CallThrottle {
     return new Permit(stored);
   }
 
-  /** Lets one message make its call. Whoever holds it has to release it, used or not. */
+  /** Lets one message make its call. In a consumer with calls, it must be released, used or not. */
   public final class Permit implements RequestSequence.Throttle {
     private final boolean stored;
     private HostThrottle host = onlyHost;
@@ -219,6 +219,7 @@ public final class CallThrottle {
         if (!hasUsedSlot) {
           slots.cancelReservation(clock.instant());
         }
+        // An unused permit does not count in the alternation of fresh and stored messages.
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());
         losses.refund();
