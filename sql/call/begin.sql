@@ -1,10 +1,11 @@
 -- Records the start of a message's call, and returns what is known about earlier attempts. Returns no row while the database is on hold.
 WITH attempt AS MATERIALIZED (
   SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
-         -- Version 0.5.0 did not record the parameters of lookups, and could build a different request from the same rows. So a call with
-         -- lookups from 0.5.0 counts as having a changed route.
+         -- If version 0.5.0 ran this call's SQL lookups, a retry could send a different request, because that version did not save their
+         -- parameters and built requests differently. So treat the call as if its route had changed.
          route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
-         -- This statement cannot see the at_most_once that call_begin writes, so check the setting repeat-call as well.
+         -- call_begin sets the column at_most_once if repeat-call is 0s, but this statement still sees the row from before that write. So
+         -- check the setting as well as the column.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
          final_error, partly_done, call_doubt_reason(doubt) AS doubt
   FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))

@@ -1,5 +1,6 @@
--- Saves the results of a call's lookups, before a request or the response depends on them. Changes nothing if another attempt has saved
--- different results, or has finished first, in which case the lookups may have read rows that the message's own handler wrote.
+-- Saves the results of a call's SQL lookups before they are used, so that a retry uses the same values. Changes nothing if another attempt
+-- has saved different results. Also changes nothing if another attempt has finished first, because the lookups may then have read what this
+-- message's handler wrote.
 UPDATE transactional_inbox_call
 SET kept_rows = coalesce(kept_rows, '{}') || (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', coalesce(CAST(kept_rows -> name -> 'uses' AS int), 0) + 1))

@@ -1,4 +1,5 @@
--- Records the hash of the settings that the consumer's call reads. The first hash, as after an upgrade, does not count as a change.
+-- Records a hash of the settings that the consumer's call uses, and when they changed. If no hash was recorded before, for example after an
+-- upgrade, the settings do not count as changed.
 UPDATE transactional_inbox_consumer
 SET settings_version = :hash,
     settings_changed_at = CASE WHEN settings_version IS NOT NULL THEN now() END

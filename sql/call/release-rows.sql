@@ -1,4 +1,5 @@
--- Deletes the lookup results that were saved for a request on which the service did not act, unless another attempt uses them too.
+-- Deletes the saved results of a request's SQL lookups when the external service has not acted on the request. Keeps the results that
+-- another attempt of the same call is using.
 UPDATE transactional_inbox_call
 SET kept_rows = (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', uses))

@@ -1,5 +1,6 @@
--- Cancels this process's statements that have waited too long for a lock, or are blocked by the same transaction as one that has. One
--- stored message may wait longer, because it would never get a heavily contended lock. Returns a row for each waiting statement.
+-- Cancels this process's statements that have waited too long for a lock, and its other statements that wait for the same transaction. One
+-- retry of a stored message at a time may wait longer, because with short waits it might never get a busy lock. Returns a row for each
+-- waiting statement.
 WITH waiting AS (
   SELECT pid, patience, may_stay, clock_timestamp() - waitstart AS waited, pg_blocking_pids(pid) AS blockers
   FROM unnest(:pids, :patience, :mayStay) AS ours (pid, patience, may_stay)
@@ -11,7 +12,8 @@ staying AS (
   FROM waiting
   WHERE may_stay
     AND waited < :lockTimeout * interval '1 millisecond'
-    -- A deadlocked statement gets no extra time, because a function in the handler could catch PostgreSQL's deadlock error.
+    -- Never extend the wait of a deadlocked statement. PostgreSQL would raise a deadlock error, which a function in the handler could catch
+    -- and ignore.
     AND NOT EXISTS (SELECT FROM unnest(blockers) AS blocker WHERE pid = ANY (pg_blocking_pids(blocker)))
   ORDER BY waited DESC
   LIMIT 1

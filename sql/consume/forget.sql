@@ -1,4 +1,5 @@
--- Deletes any stored copy and call record of a message from Pub/Sub, in the transaction that applies it. Returns the call's response.
+-- Cleans up after earlier attempts, in the transaction that applies a message delivered by Pub/Sub. Deletes the message's stored copy and
+-- the record of its call, if they exist. Returns the call's response.
 WITH stored AS (
   DELETE FROM transactional_inbox_dead_letter
   WHERE consumer = :consumer

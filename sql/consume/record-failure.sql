@@ -1,9 +1,11 @@
--- Records why a stored message failed again, and when to retry it. Runs after the handler's rollback. If take.sql claimed the message, the
--- attempt is already counted. take-stored.sql does not count, but claims only unattempted messages, so the count becomes 1.
+-- Records why an attempt to apply a stored message failed, and when to retry it. Runs after the handler's rollback.
+-- Usually take.sql has already counted the attempt. Only a first attempt that take-stored.sql began is not counted yet, so the count is
+-- raised to at least 1.
 UPDATE transactional_inbox_dead_letter
 SET attempts = CASE
                  WHEN :#attempts > 0 THEN greatest(attempts, 1)
-                 -- This failure does not count as an attempt. Stay below max-attempts, so that a replayed dead letter is retried too.
+                 -- This kind of failure does not use up an attempt, so take back the attempt that was counted in advance. Also leave at
+                 -- least one attempt, so that a replayed dead letter, which had none left, is retried too.
                  ELSE least(greatest(attempts, 1), CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
                END,
     failures = least(failures + 1, :#maxFailures),
@@ -15,7 +17,8 @@ SET attempts = CASE
                  THEN 'infinity'
                ELSE greatest(inbox_next_attempt(least(failures + 1, :#maxFailures)), now() + :#minPause * interval '1 millisecond')
              END,
-    -- Claiming the message cleared key_assigned. Restore the flag, so that an operator can still correct an assigned message key.
+    -- key_assigned lets an operator correct a message key that was assigned by hand. It is cleared during an attempt, so put its old value
+    -- back.
     key_assigned = :#keyAssigned
 WHERE id = :#id
   AND discarded_at IS NULL

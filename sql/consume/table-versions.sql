@@ -1,6 +1,7 @@
--- Returns a fingerprint that changes when the columns of a statement's tables change, or a function is created or dropped. If no tables are
--- given, uses the tables that the statement names and this transaction has locked. Tables are matched by name, so that tenants' schemas and
--- temporary tables with the same columns have the same fingerprint.
+-- Returns a fingerprint of the tables that an SQL statement uses. It changes when their columns change, or when any function is created or
+-- dropped.
+-- If the caller passes no tables, uses those that this transaction has locked and whose names appear in the statement. The fingerprint uses
+-- table names instead of OIDs, so that it is the same for identical tables in each tenant's schema, and for a recreated temporary table.
 SELECT CAST(tables AS text) AS tables,
        concat((SELECT md5(string_agg(concat_ws(' ', relname, attname, atttypid), ',' ORDER BY relname, attrelid, attnum))
                FROM pg_class

@@ -1,5 +1,6 @@
--- Inserts a stored message's key into the inbox, deletes the message and its call record, and claims the next message of the ordering key.
--- The next message's attempt is counted only if it fails. If the next message is large or has failed before, take.sql claims it instead.
+-- Begins to apply a stored message. Inserts its key into the inbox, and deletes the message and the record of its call.
+-- Also claims the next message of the same ordering key, without incrementing its attempt count yet. A next message that is large or has
+-- failed before is left to take.sql.
 WITH key AS (
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (:consumer, :key)

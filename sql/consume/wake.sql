@@ -1,5 +1,6 @@
--- Unblocks ordering keys by making their first stored message due. That is needed if the message is still held back, for example because
--- the tables were restored without their triggers, or if it is a leftover dead letter of an event that has been applied.
+-- Unblocks ordering keys that are stuck, by making their first stored message due. There are two cases. The message may be waiting for an
+-- earlier one that is gone, for example because the tables were restored without their triggers. Or it may be a dead letter whose event has
+-- since been applied through another delivery.
 WITH RECURSIVE first AS (
   -- Skip from one ordering key to the next in the index, because each key may have thousands of stored messages.
   SELECT CAST('' AS text) COLLATE "C" AS ordering_key, CAST(NULL AS bigint) AS id
@@ -17,7 +18,8 @@ WITH RECURSIVE first AS (
 )
 UPDATE transactional_inbox_dead_letter AS l
 SET due_at = now(),
-    -- Mark a dead letter for replay. Without the flag, it would become a dead letter again without being attempted.
+    -- If the message is a dead letter, set the flag "replay" too. It has no attempts left, so it would otherwise become a dead letter again
+    -- at once.
     replay = replay OR due_at IS NOT NULL
 WHERE id IN (SELECT id FROM first)
   AND (due_at IS NULL

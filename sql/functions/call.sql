@@ -22,8 +22,8 @@ RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('answer', ARRAY[id], reason, ARRAY[answer]) $$;
 
 -- ==== call_answer_all
--- Gives the calls of several stored messages the same response, replacing any stored one, and retries the messages. Only calls with
--- repeat-call=0s qualify, because other calls, such as payments, each need their own response.
+-- Stores one response for the calls of several stored messages, replacing any they had, and retries the messages. This is allowed only for
+-- calls that Twinbox never repeats (repeat-call=0s), such as sending a mail. Other calls, such as payments, each need their own response.
 
 CREATE OR REPLACE FUNCTION call_answer_all(ids bigint[], answer text, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
@@ -39,7 +39,8 @@ AS $$ SELECT call_decide('share', ids, reason, ARRAY(SELECT answer FROM unnest(i
 --   its_route      the hash of call.camel.yaml
 --   one_suffix     whether at most one step of the route sets the header Idempotency-Key
 --   call_key       the idempotency key to send
---   forgotten      whether the service may have forgotten the key. It is also true for a repeat with repeat-call=0s, which stops pods of 0.5.0.
+--   forgotten      whether the service may have forgotten the idempotency key. Also true if repeat-call=0s forbids another attempt,
+--                  so that pods of Twinbox 0.5.0 do not repeat the call either.
 --   route_changed  whether an earlier attempt that the service may have acted on used another route
 --   maybe_busy     whether the service may still be processing an earlier attempt
 CREATE OR REPLACE FUNCTION call_begin(
@@ -77,8 +78,8 @@ BEGIN
     RETURN QUERY SELECT its_key, CAST(NULL AS text), now(), false, false, false, began;
     RETURN;
   END IF;
-  -- With repeat-call=0s, reject a new attempt while an earlier attempt's outcome is unknown. Do not count the rejected attempt, so that the call
-  -- can still be made if the earlier attempt turns out to have been refused.
+  -- With repeat-call=0s, a call must never be made twice, so reject this attempt if an earlier one may have succeeded. Do not add the
+  -- rejected attempt to open_calls. The call can then still be made if the service turns out to have refused the earlier attempt.
   UPDATE transactional_inbox_call
   SET at_most_once = true
   WHERE consumer = its_consumer
@@ -98,8 +99,9 @@ BEGIN
   SET called_at = CASE WHEN open_calls = 0 THEN now() ELSE called_at END,
       route_version = CASE
                         WHEN open_calls = 0 THEN its_route
-                        -- Version 0.3.0 recorded no route version. Treat its route as unchanged, unless it sent different idempotency keys, as
-                        -- it did for several key suffixes and for keys outside Latin-1.
+                        -- A call that Twinbox 0.3.0 began has no route_version. Assume that its route is unchanged, unless 0.3.0 built its
+                        -- idempotency key differently. It did so if several steps set the key, or if the message key has characters outside
+                        -- Latin-1.
                         WHEN route_version IS NULL AND one_suffix AND its_key ~ '^(?! )[ -~\u00A0-\u00FF]*(?<! )$' THEN its_route
                         ELSE coalesce(route_version, '0.3.0')
                       END,
@@ -122,8 +124,9 @@ END
 $$;
 
 -- ==== call_decide
--- Makes a repair, named by change, to the calls of stored messages where call_rule allows it. Retries those messages and returns their number.
--- responses has an entry for each id: the new response or, for "resend", a text that the stored response must contain.
+-- Applies an operator's repair to the calls of the given stored messages, retries those messages, and returns their number. The parameter
+-- "change" names the repair, such as 'answer' or 'repeat'. A call is skipped unless the view call_rule allows the repair in its state.
+-- The array "responses" has the new response for each id. For 'resend', it has a text that the stored response must contain instead.
 
 CREATE OR REPLACE FUNCTION call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL)
 RETURNS bigint
@@ -154,8 +157,10 @@ BEGIN
     JOIN inbox_call AS m USING (id)
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c ON true
     WHERE allows && ARRAY[change, split_part(change, ':', 1)]
-      -- Only calls with repeat-call=0s may share a response, because a payment needs its own. Resend a call only if its stored response contains
-      -- the refusal that the operator has quoted, because any other response may be a success.
+      -- The repair 'share' gives many calls one response. It requires repeat-call=0s, because other calls, such as payments, each need
+      -- their own.
+      -- The repair 'resend' repeats a call that has a response. That response must contain the error text that the operator has given,
+      -- because any other response may mean success.
       AND CASE change WHEN 'share' THEN c.at_most_once WHEN 'resend' THEN strpos(c.answer, nullif(response, '')) > 0 ELSE true END
   LOOP
     IF was_made THEN
@@ -171,13 +176,15 @@ BEGIN
           doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF change = 'same-account' THEN
-      -- Accept the new settings, but leave the outcome unknown, so that the call is still not repeated if it is too old or its files have changed.
+      -- The operator has confirmed that the new settings use the same account at the service, so record them with the call. Leave the
+      -- call's outcome unknown, so that the other checks still apply. It is not repeated if it is too old or its files have changed.
       UPDATE transactional_inbox_call
       SET settings_version = (SELECT settings_version FROM transactional_inbox_consumer WHERE consumer = one.consumer),
           settings_changed = false
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF one.is_in_doubt THEN
-      -- A replay ends the doubt but leaves the outcome unknown, so the call is repeated only while the service remembers its idempotency key.
+      -- A replay unblocks a call that a restore has put in doubt. The call may still have been made, so leave open_calls unchanged. Twinbox
+      -- then repeats the call only if the service still remembers its idempotency key.
       UPDATE transactional_inbox_call SET doubt = 'settled' WHERE consumer = one.consumer AND idempotency_key = one.key;
     END IF;
     UPDATE transactional_inbox_dead_letter SET replay = true, call_was_found = call_was_found OR was_made WHERE id = one.id;
@@ -194,8 +201,10 @@ END
 $$;
 
 -- ==== call_doubt
--- Makes dead letters of the given stored messages whose calls a restore has left in doubt, marks their calls, and returns
--- their number. A restore sets anew, to include messages of any age and calls that were settled after an earlier restore.
+-- Blocks the calls of the given stored messages if they may have been made before a restore. Marks each call as in doubt, turns its message
+-- into a dead letter, and returns the number of messages.
+-- The command restore passes true for the parameter "anew". This includes messages of any age, and calls that an operator has settled after
+-- an earlier restore.
 
 CREATE OR REPLACE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
 RETURNS bigint
@@ -205,7 +214,8 @@ SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
 AS $$
-  -- new_consumer has a row if the backup shows no work of the consumer. inbox-history may have waived any of its calls since the backup.
+  -- new_consumer has a row if the consumer had done no work at the time of the backup. It may since have been given past events with
+  -- inbox-history, and told to skip their calls. The restore has erased any record of that.
   WITH new_consumer AS MATERIALIZED (
     SELECT
     FROM twinbox_restore
@@ -225,7 +235,8 @@ AS $$
            inbox_has_random_id(stored.attributes) AND inbox_time(stored.attributes, 'outbox_doubt') IS NOT NULL AS may_have_had_another_id,
            EXISTS (TABLE new_consumer) OR stored.published_at < recorded.began_at AS may_have_been_waived,
            least(since, call.called_at) <= now() - its_repeat_call AS key_may_have_expired,
-           -- An earlier route may have sent another idempotency key, and earlier settings may have chosen another account.
+           -- Repeating a call is unsafe if its route or settings have changed since. The repeat could use another idempotency key or
+           -- another account, so the service would not recognise it.
            least(since, call.called_at) <= greatest(recorded.call_changed_at, recorded.settings_changed_at) AS call_has_changed
     FROM unnest(keys) AS key
     CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS stored
@@ -239,7 +250,8 @@ AS $$
     SELECT id, key, since, route_version, files_version,
            CASE
              WHEN may_have_had_another_id OR may_have_been_waived THEN 'unclear'
-             -- A dead letter's call is never 'recent', because an operator may have repeated it with a new idempotency key.
+             -- The value 'recent' means that the call can safely be repeated with its idempotency key. That never holds for a dead letter,
+             -- because an operator may have repeated its call with a new key after the backup.
              WHEN is_dead_letter OR key_may_have_expired OR call_has_changed THEN 'old'
              ELSE 'recent'
            END AS doubt
@@ -248,7 +260,8 @@ AS $$
       AND can_be_marked
       AND NOT is_in_inbox
       AND NOT has_response
-      -- Skip a dead letter that has had neither an attempt nor a call. Its call is put in doubt if an operator replays it.
+      -- Skip a dead letter that was never attempted and has no call record. It is already blocked, and is checked again if an operator
+      -- replays it.
       AND (NOT is_dead_letter OR was_attempted OR has_call)
   ),
   marked_calls AS (
@@ -259,7 +272,8 @@ AS $$
     DO UPDATE SET doubt = excluded.doubt,
                   called_at = least(call.called_at, excluded.called_at),
                   open_calls = call.open_calls + 1,
-                  -- Forget the settings of a refused call, because it may have been made with other settings after the backup.
+                  -- If the backup shows the call as not made, clear its recorded settings. A retry after the backup may have succeeded with
+                  -- different settings.
                   settings_version = CASE WHEN call.open_calls > 0 THEN call.settings_version END,
                   -- Attempts that were in flight at the time of the backup have ended, so a restore clears them.
                   running = CASE WHEN anew THEN '{}' ELSE call.running END,
@@ -290,8 +304,8 @@ AS $$
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
          || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
-  -- Start the export ten applied messages before the first call in doubt. A known call in the export proves that the export reaches back far
-  -- enough, and not every message makes a call.
+  -- The export must include a call from before the first call in doubt, to prove that it reaches back far enough. Not every message makes a
+  -- call, so go back ten applied messages.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
                      ORDER BY created_at DESC LIMIT 10) AS earlier ON true
 $$;
@@ -311,7 +325,8 @@ RETURN 'Restored. The call ' || CASE doubt
 END;
 
 -- ==== call_doubt_start
--- Returns the earliest time at which any of a consumer's calls in doubt may have been made, allowing for messages that have yet to arrive.
+-- Returns the earliest time at which a consumer may have made a call whose record a restore has erased. This also covers messages that have
+-- not been delivered again yet.
 
 CREATE OR REPLACE FUNCTION call_doubt_start(its_consumer text)
 RETURNS timestamptz
@@ -319,7 +334,8 @@ LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  -- Go back at least to the backup, because an event that another publisher has published again does not show when it first arrived.
+  -- Return the time of the backup at the latest. If a publisher other than Twinbox sends an event again, the message has only the new
+  -- publish time, so its call may be older than it seems.
   SELECT least(first, (SELECT min(backup) FROM twinbox_restore WHERE doubt_until >= first),
                       (SELECT max(backup) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days' AND first IS NULL))
   FROM (SELECT min(called_at)
@@ -329,8 +345,9 @@ AS $$
 $$;
 
 -- ==== call_files_changed
--- Returns whether a call's templates, further routes or jars have changed since an earlier attempt with an unknown outcome. If there is no such
--- attempt, records their hash. Call this function after call_begin, in the same transaction.
+-- Returns whether the files that a call uses (templates, helper routes and jars) have changed since an earlier attempt that may have
+-- succeeded. If there was no such attempt, records the hash of the current files. Call this function after call_begin, in the same
+-- transaction.
 
 CREATE OR REPLACE FUNCTION call_files_changed(its_consumer text, its_key text, its_files text)
 RETURNS boolean
@@ -348,8 +365,8 @@ $$;
 -- ==== call_forget_lookups
 -- A trigger that deletes a call's stored lookup results once the call is known not to have been made, so that the next attempt reads current data.
 
--- Version 0.5.0 stores lookup results in the column lookups, and later versions in kept_rows. Reject a call that would have both, because a
--- second lookup could change the request while its idempotency key stays the same.
+-- Version 0.5.0 saves the results of a call's SQL lookups in the column "lookups", and later versions in kept_rows. If both are set, two
+-- versions have each run the lookups. Raise an error, because they could send different requests with the same idempotency key.
 CREATE OR REPLACE FUNCTION call_forget_lookups()
 RETURNS trigger
 LANGUAGE plpgsql
@@ -404,16 +421,18 @@ END
 $$;
 
 -- ==== call_repeat
--- Repeats the refused calls of stored messages with a new idempotency key. With never_made, repeats calls with an unknown outcome instead. Skips
--- a call if one of its requests has succeeded.
+-- Repeats the calls of stored messages with a new idempotency key. If never_made is false, it repeats calls that the service has refused.
+-- If it is true, it repeats calls with an unknown outcome, which the operator has found were never made. Skips a call if one of its
+-- requests has succeeded.
 
 CREATE OR REPLACE FUNCTION call_repeat(ids bigint[], never_made boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide(CASE WHEN never_made THEN 'never-made' ELSE 'repeat' END, ids, reason) $$;
 
 -- ==== call_settings_advice
--- Returns the advice to export the calls of both the old and the new account, if the consumer's settings have changed since its first call in
--- doubt. Returns NULL if they have not.
+-- Returns a warning for an operator who exports calls from the external service after a restore. It says that the consumer may have
+-- switched accounts, so the export must cover both. Returns NULL if the consumer's settings have not changed since its earliest call in
+-- doubt.
 
 CREATE OR REPLACE FUNCTION call_settings_advice(its_consumer text)
 RETURNS text
@@ -426,8 +445,9 @@ AS $$
 $$;
 
 -- ==== call_settings_changed
--- Returns whether an earlier attempt with an unknown outcome may have used other settings, and if not, records the current settings. Call this
--- function after call_begin, in the same transaction. is_repeatable means that nothing else forbids repeating the call.
+-- Returns whether a call's settings may have changed since an earlier attempt that may have succeeded. If they have not, records the
+-- current settings with the call. Call this function after call_begin, in the same transaction.
+-- Pass true for is_repeatable if all other checks allow a retry. Only then is the call marked as blocked by its settings.
 
 CREATE OR REPLACE FUNCTION call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean)
 RETURNS boolean
@@ -440,8 +460,8 @@ BEGIN
   SELECT CASE
            WHEN open_calls = 1 THEN false
            WHEN settings_version IS NOT NULL THEN settings_version <> its_settings
-           -- A restore, outbox-republish and pods of 0.8.0 record no settings with a call, so check whether the consumer's settings have changed
-           -- since the call. The margin of two minutes covers old pods that are still stopping.
+           -- The call's row has no settings if it was written by a restore, by outbox-republish or by Twinbox 0.8.0. So check whether the
+           -- consumer's settings have changed since the call. Add two minutes, because pods with the old settings take time to stop.
            ELSE EXISTS (SELECT FROM transactional_inbox_consumer
                         WHERE consumer = its_consumer AND (settings_version <> its_settings OR settings_changed_at + interval '2 minutes' >= called_at))
          END
@@ -472,14 +492,16 @@ RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('start-over', ids, reason) $$;
 
 -- ==== call_state
--- Returns the state of a stored message's call, as listed in the view call_rule. The view inbox_message shows only the part before the first comma.
+-- Returns the state of a stored message's call, such as 'unknown, partly done'. The view call_rule lists all states. The view inbox_message
+-- shortens a state to its first part, here 'unknown'.
 
 CREATE OR REPLACE FUNCTION call_state(l transactional_inbox_dead_letter, c transactional_inbox_call)
 RETURNS text
 LANGUAGE sql
 STABLE
 RETURN CASE
-  -- Version 0.3.0 stores the response among the message's attributes. Every attempt reads it there, so it always counts as 'in use'.
+  -- Version 0.3.0 stored the service's response in the message's attributes. Every attempt reads it from there, so a repair cannot clear it
+  -- to repeat the call. Report it as 'in use', like a response that a running attempt is using.
   WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
   WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
   WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
@@ -487,7 +509,8 @@ RETURN CASE
   WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
     WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
     WHEN c.partly_done THEN ', partly done'
-    -- A call that was failing has a state of its own, because an operator may have given it a new idempotency key since the backup.
+    -- Distinguish messages that were already failing at the time of the backup. An operator may since have repeated their calls with a new
+    -- idempotency key, which the restore has erased.
     WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
     WHEN c.doubt = 'recent' THEN ', recent'
     WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'

@@ -135,8 +135,9 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_doubt_copies
--- Makes dead letters of stored messages that could be applied twice, because a restored outbox may emit their event again under another id.
--- are_fresh means that the messages came from Pub/Sub, rather than being copied from an outbox.
+-- Turns stored messages into dead letters if their event could arrive a second time under another id. That can happen after the outbox is
+-- restored, because an event without an event_key gets a new id when it is emitted again. The parameter are_fresh is true for messages from
+-- Pub/Sub, and false for those copied from an outbox.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean)
 RETURNS bigint
@@ -155,12 +156,14 @@ AS $$
         reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
     WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
                           FROM unnest(keys) AS key))
-      -- Include messages from Pub/Sub even after a failed attempt, because a delivery may have failed while the database was being restored.
+      -- Skip messages that have already been attempted, unless they have just come from Pub/Sub. Those may have failed only because the
+      -- database was being restored.
       AND (are_fresh OR attempts + failures = 0)
       AND inbox_has_random_id(attributes)
       AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
       AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL
-      -- Skip an event that this database's outbox has. That outbox was restored together with the inbox, so the event's id is the valid one.
+      -- Skip an event that is in this database's own outbox. That outbox was restored together with the inbox and still has the event, so
+      -- the event will not be emitted again under another id.
       AND outbox_origin(inbox_event_id(attributes)) IS NULL
     RETURNING id
   )
@@ -168,10 +171,11 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_ends
--- Returns when the doubt ends in a chain of events after a restore. A message that falls due later no longer puts its follow-up events in doubt.
+-- After a restore, a message that may already have been handled is "in doubt", and so are the events that its handler emits. This could go
+-- on forever, as when each renewal schedules the next. Returns the cut-off time. A message that is due later no longer passes the doubt on.
 
--- After a restore, a chain of scheduled events has to repeat the time that was lost, so the doubt is extended by that duration. Another 35 days
--- allow for due times that follow the calendar, such as the end of a month.
+-- A restore can set a chain of scheduled events, such as renewals, back by the time between the backup and the restore. So the cut-off is
+-- that long after the restore. Add 35 days for events that are due on a calendar date, such as the end of a month.
 CREATE OR REPLACE FUNCTION inbox_doubt_ends(since timestamptz, attributes json)
 RETURNS timestamptz
 LANGUAGE sql
@@ -199,7 +203,8 @@ END
 $$;
 
 -- ==== inbox_doubt_until
--- Returns the time before which a consumer's events are in doubt, or NULL if there was no restore or the consumer first started long after it.
+-- Returns when the latest restore ended. Events emitted before then are in doubt. The consumer may already have handled them. Returns NULL
+-- if there was no restore, or if the consumer first started so much later that it cannot receive such events.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_until(its_consumer text)
 RETURNS timestamptz
@@ -292,8 +297,9 @@ AS $$
 $$;
 
 -- ==== inbox_find
--- Finds a consumer's stored messages for a list of ids and groups of failures. A stored message's own id also finds a message of another
--- consumer. The column "name" has the id that was found, or the list entry if nothing was found.
+-- Finds the stored messages that an operator's comma-separated list of ids and groups of failures refers to. Searches only the given
+-- consumer, except that the row id of a stored message matches in any consumer. An entry that matches nothing is returned in the column
+-- "name", with a NULL id.
 
 CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, key_parts text, ids text)
 RETURNS TABLE (id bigint, name text)
@@ -343,7 +349,8 @@ IMMUTABLE
 RETURN substr(CAST(inbox_event_id(attributes) AS text), 15, 1) = '7' IS TRUE;
 
 -- ==== inbox_is_postponed
--- Returns whether a stored message is due later than any retry would be, Retry-After included.
+-- Returns whether a stored message's next attempt is so far ahead that the clock must have been wrong. The limit exceeds the longest retry
+-- delay, even one that a service requests with Retry-After.
 
 CREATE OR REPLACE FUNCTION inbox_is_postponed(due_at timestamptz)
 RETURNS boolean
@@ -544,8 +551,10 @@ END
 $$;
 
 -- ==== inbox_pass_on_doubt
--- A trigger that passes a message's doubt on to its follow-up events, unless the message fell due after inbox_doubt_ends. A message in doubt is
--- always stored, and its row is deleted just before its handler runs. The trigger then sets twinbox.doubt for pubsub_outbox_enqueue.
+-- If a message may already have been handled before a restore, the events that its handler emits may be duplicates too. This trigger has
+-- them marked as in doubt, unless the message was due after the cut-off time from inbox_doubt_ends.
+-- It fires when the stored message is deleted, just before the handler runs (a message in doubt is always stored first). It sets the
+-- variable twinbox.doubt, which pubsub_outbox_enqueue adds to the attributes of each new event.
 
 CREATE OR REPLACE FUNCTION inbox_pass_on_doubt()
 RETURNS trigger
@@ -564,13 +573,14 @@ BEGIN
   END IF;
   due := least(old.published_at, inbox_time(old.attributes, 'outbox_created_at'), now(),
                (SELECT created_at FROM pubsub_outbox WHERE id = inbox_event_id(old.attributes)));
-  -- If the message's call was found at the service, its handler may also have run before the restore, so count the doubt from its due time.
+  -- If an operator has confirmed that this message's call was made, its handler may also have emitted events before the restore. So restart
+  -- the period in which follow-up events are in doubt, from the time when this message was due.
   ends := inbox_doubt_ends(greatest(since, CASE WHEN old.call_was_found THEN due END), old.attributes);
   IF due > ends THEN
     RETURN NULL;
   END IF;
-  -- Extend the doubt by the time, beyond a day, that the message has waited for an operator. Before the restore, its follow-up events may have
-  -- been emitted without that delay.
+  -- A message that waits for an operator delays its follow-up events. They could then miss the cut-off time "ends", although they were
+  -- already emitted before the restore. So move the cut-off by the waiting time, less one day.
   ends := ends + greatest(now() - greatest(due, inbox_doubt_until(old.consumer)) - interval '1 day', '0');
   doubt := outbox_doubt(since);
   IF ends > inbox_doubt_ends(since, '{}') THEN
@@ -643,7 +653,8 @@ RETURNS TABLE (requested bigint, more boolean) LANGUAGE sql SECURITY DEFINER SET
 AS $$
   SELECT call_decide(change, ids[:max_rows], reason || coalesce(' / ' || who, '')), cardinality(ids) > max_rows
   FROM inbox_replay_kind(error_like, false) AS change,
-       -- Leave out the dead letters that call_decide would skip, so that a caller who loops while `more` is true comes to an end.
+       -- Leave out the dead letters that may not be replayed. Otherwise the result `more` could stay true forever, and a caller that loops
+       -- on it would never stop.
        LATERAL (SELECT ARRAY(SELECT id
                              FROM inbox_dead(consumer, error_like, older_than, NULL) AS dead
                              WHERE replay_requested_at IS NULL
@@ -661,10 +672,12 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_replay_kind
--- Returns the kind of a replay, as call_rule names it. A replay whose filter quotes an error that a restore has stored is "replay:error", and
--- may release messages in doubt. Do not reword the phrases (see ErrorProtocolTest).
+-- Classifies a replay by how the operator selected the messages, so that the view call_rule can allow or forbid it. The result is the kind
+-- that ends in "error" if error_like quotes an error text that a restore writes. Such a replay may also retry messages that the restore has
+-- blocked. Do not reword the phrases in the pattern (see ErrorProtocolTest).
 
--- Common words such as "service" or "key" release no message in doubt. A restore's errors contain them, but the operator may mean another error.
+-- The pattern has only phrases that are specific to the errors that a restore writes. An operator who filters by a common word, such as
+-- "service" or "key", may mean another error, and must not unblock those messages by accident.
 CREATE OR REPLACE FUNCTION inbox_replay_kind(error_like text, has_ids boolean)
 RETURNS text
 LANGUAGE sql
@@ -720,8 +733,8 @@ AS $$
 $$;
 
 -- ==== inbox_restore_calls
--- Makes dead letters of all stored messages without a response, because their calls may have been made after the backup. Only earlier versions
--- of Twinbox use this function instead of call_doubt.
+-- After a restore, turns a consumer's stored messages into dead letters, because their calls may have been made after the backup. Skips
+-- those whose call has a saved response. Only earlier versions of Twinbox use this function. The current version uses call_doubt.
 
 CREATE OR REPLACE FUNCTION inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text)
 RETURNS bigint
@@ -731,7 +744,8 @@ SECURITY DEFINER
 AS $$
   WITH doubted AS (
     INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at)
-    -- If the outbox was restored too, date the call to the backup, because the time at which its event was first emitted is lost.
+    -- Record the earliest time at which the call may have been made. If the outbox was restored too, the event's original time is lost, so
+    -- use the time of the backup.
     SELECT consumer, key, CASE WHEN with_outbox THEN backup ELSE greatest(backup, published_at) END
     FROM inbox_message
     WHERE consumer = its_consumer
@@ -750,7 +764,8 @@ AS $$
         last_dead_at = now(),
         reason = CASE
                    WHEN l.reason LIKE 'Restored. The call %' THEN l.reason
-                   -- A dead letter's call never counts as recent, because an operator may have discarded it or given it a new key since the backup.
+                   -- Never describe a dead letter's call as safe to repeat. After the backup, an operator may have discarded the message,
+                   -- or repeated the call with a new idempotency key.
                    WHEN l.due_at = 'infinity' THEN 'Restored. The call may have been made: look at the service. Before that: ' || l.reason
                    WHEN d.called_at < now() - repeat_call THEN 'Restored. The call may have been made: look at the service'
                    ELSE 'Restored. The call is recent, so it can be repeated with its key'
@@ -810,7 +825,8 @@ BEGIN
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = e.key OFFSET 0)
     AND (l.id IS NULL
          OR e.message_id IS NOT NULL AND l.reason LIKE 'Restored%' AND l.attempts + l.failures = 0
-            -- If several events have the same message key, the event that was stored decides whether the call is waived.
+            -- Several events can have the same message key, but only one of them is stored as a message. Use the flag "waived" of that
+            -- event, and ignore the others.
             AND inbox_event_id(l.attributes) IS NOT DISTINCT FROM inbox_event_id(e.attributes));
 
   INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, waived)
@@ -828,9 +844,10 @@ END
 $$;
 
 -- ==== inbox_take
--- Claims stored messages that are due or replayed, and returns them with the messages that they hold back (due_at is NULL). The attempt is
--- counted in advance and holds no lock, so a message that crashes its process is retried a minute or two later, and finally becomes a dead
--- letter.
+-- Claims the stored messages that are due or marked for replay. Returns them together with the messages that wait behind them in their
+-- ordering keys (due_at is NULL).
+-- Instead of keeping a lock, a claim counts the attempt and postpones the message by a minute or two. So a message that crashes its process
+-- is retried after that time, and finally becomes a dead letter.
 
 CREATE OR REPLACE FUNCTION inbox_take(its_consumer text, max_attempts int, most int)
 RETURNS SETOF transactional_inbox_dead_letter
@@ -908,7 +925,8 @@ BEGIN
       SELECT id
       FROM (SELECT later.id,
                    sum(octet_length(later.payload)) OVER (ORDER BY later.id) AS bytes,
-                   -- An ordering key's batch ends before a dead letter, and before a message that another process may claim.
+                   -- Take the later messages of the ordering key, but stop at the first that has a due_at. That message is either a dead
+                   -- letter, or one that another process may claim.
                    bool_and(later.due_at IS NULL) OVER (PARTITION BY first.id ORDER BY later.id) AS waits
             FROM transactional_inbox_dead_letter AS first
             CROSS JOIN LATERAL (

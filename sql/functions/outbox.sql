@@ -4,7 +4,8 @@
 -- ==== outbox_add_doubt
 -- Returns an event's attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its restore.
 
--- created_at is the start of the event's transaction, so an event is marked as in doubt even if it commits long after the restore's hold has ended.
+-- Compare created_at, which is when the event's transaction began. So an event whose transaction began during the restore gets outbox_doubt
+-- even if it commits much later.
 CREATE OR REPLACE FUNCTION outbox_add_doubt(attributes jsonb, created_at timestamptz)
 RETURNS jsonb
 LANGUAGE sql
@@ -17,7 +18,8 @@ RETURN (SELECT outbox_doubt(min(backup))
 -- ==== outbox_attributes
 -- Returns the attributes to publish, which leaves out those whose value is null.
 
--- In some databases, outbox_put_accept_maps has replaced outbox_attributes. If you change outbox_attributes, keep the replacement's behaviour there.
+-- The function outbox_put_accept_maps installs its own version of outbox_attributes in databases that have opted in. A migration that
+-- changes outbox_attributes must preserve that version's behaviour in those databases.
 CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
 RETURNS jsonb
 LANGUAGE sql
@@ -46,7 +48,8 @@ BEGIN
       USING HINT = 'If you know that it was not, cancel it with the command outbox-discard.';
   ELSIF FOUND THEN
     DELETE FROM pubsub_outbox_scheduled WHERE id = event_id;
-    -- Insert the event as cancelled, so that the unique id settles a race with an outbox_put of the same key, at every isolation level.
+    -- Insert the event into the outbox, marked as cancelled. If a concurrent outbox_put uses the same event key, the unique constraint on
+    -- the id lets only one of the two inserts succeed, at every isolation level.
     INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, is_cancelled)
     SELECT event_id, topic, source, event_key, event.payload, event.attributes - ARRAY['outbox_doubt', 'outbox_doubt_ends'], event.ordering_key, true
     WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id)
@@ -284,8 +287,8 @@ AS $$
 $$;
 
 -- ==== outbox_find
--- Finds the events for a list of ids, event keys and groups of failures. The column "name" has the id that was found, or the list entry if
--- nothing was found.
+-- Finds the events that an operator's comma-separated list of ids, event keys and groups of failures refers to. An entry that matches
+-- nothing is returned in the column "name", with a NULL id.
 
 CREATE OR REPLACE FUNCTION outbox_find(topic text, source text, ids text)
 RETURNS TABLE (id uuid, name text)
@@ -324,7 +327,7 @@ AS $$
 $$;
 
 -- ==== outbox_is_postponed
--- Returns whether an event is due later than any retry would be.
+-- Returns whether an event's next attempt is further ahead than the longest retry delay, which suggests that the clock was wrong.
 
 CREATE OR REPLACE FUNCTION outbox_is_postponed(due_at timestamptz)
 RETURNS boolean
@@ -333,8 +336,9 @@ STABLE
 RETURN due_at > now() + interval '10 minutes' AND due_at < 'infinity';
 
 -- ==== outbox_keys_from
--- Finds the events whose event keys start with a prefix, in one topic or, if topic is NULL, in all. With whole_word, no letter or digit may
--- follow the prefix. If more than max_events and more than 1,000 events match, those with the lowest keys may be left out.
+-- Finds the events whose event key starts with the text "beginning". A NULL topic means all topics. With whole_word, INV-77 finds
+-- INV-77/reminder, but not INV-770. The result may be cut off after max_events or 1,000 events, whichever is more, keeping the keys that
+-- sort last.
 
 CREATE OR REPLACE FUNCTION outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint)
 RETURNS SETOF uuid
@@ -344,7 +348,8 @@ ROWS 10
 SET enable_seqscan TO off
 AS $$
   SELECT id
-  -- Each row is a range for the character after the prefix. The first four ranges cover the ASCII characters other than digits and letters.
+  -- Each row is a range of characters that may follow the searched text in an event key. A whole-word search uses the first four, which
+  -- cover ASCII except digits and letters. Any other search uses the last, which covers everything.
   FROM (VALUES (true, '', '0'), (true, ':', 'A'), (true, '[', 'a'), (true, '{', chr(127)), (false, '', chr(1114111))) AS next (ends_word, low, high),
        LATERAL (SELECT id
                 FROM (SELECT id, topic_name, event_key FROM pubsub_outbox UNION ALL SELECT id, topic_name, event_key FROM pubsub_outbox_scheduled) AS event
@@ -388,7 +393,8 @@ DECLARE
   room  int := 60;
   event pubsub_outbox_scheduled;
 BEGIN
-  -- Skip validation, which outbox_schedule has already done. An event that the attribute outbox_doubt makes too large becomes a dead event.
+  -- Skip validation, which outbox_schedule has already done. After a restore, the added attribute outbox_doubt may push an event over
+  -- Pub/Sub's limits. Pub/Sub then rejects it, and it becomes a dead event.
   PERFORM set_config('twinbox.checked', 'on', true);
   FOR event IN SELECT * FROM pubsub_outbox_scheduled WHERE topic_name = topic AND due_at <= now() ORDER BY due_at, seq LOOP
     IF event.ordering_key IS NOT NULL THEN
@@ -400,7 +406,8 @@ BEGIN
     BEGIN
       SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event.id FOR UPDATE SKIP LOCKED;
       CONTINUE WHEN NOT FOUND;
-      -- Try to take the same lock on the ordering key as outbox_put. Without an ordering key, the result is NULL, and the event is moved.
+      -- Lock the ordering key as outbox_put does, and skip the event if another transaction has the lock. An event without an ordering key
+      -- is never skipped, because the condition is then NULL.
       CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
       DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
       -- Set created_at to the time when the event fell due, so that reconcile waits for the event from then on, however late it is moved.
@@ -550,9 +557,11 @@ $$;
 -- Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an administrator has run
 -- sql/upgrade/outbox-put-maps.sql.
 
--- If any overload takes a string as attributes, PostgreSQL describes the parameter as text, and drivers refuse to send a map. So the new
--- overloads take strings as refcursor, which is text internally, is in the same type category as jsonb, and has no operators that a cast could
--- disturb. Their topic has a domain type, so that PostgreSQL prefers an overload with jsonb whenever one fits.
+-- Drivers refuse to send a map as attributes if any overload of outbox_put declares that parameter as text. So the new overloads declare it
+-- as refcursor, which still accepts strings through an implicit cast. refcursor suits because it is text internally, is in the same type
+-- category as jsonb, and has no operators that the cast could affect.
+-- The new overloads also declare the parameter "topic" with a domain type. That makes them a worse match, so PostgreSQL prefers an overload
+-- with jsonb attributes whenever one fits.
 CREATE OR REPLACE FUNCTION outbox_put_accept_maps()
 RETURNS void
 LANGUAGE plpgsql
@@ -714,8 +723,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_report_reuse
--- Warns that the event key of a cancelled or emitted event was used for a new event. If the caller may only be retrying, or repeating work after
--- a restore, warns only if the payload has changed.
+-- Warns that a new event is ignored, because its event key belongs to an event that was already cancelled or emitted. Using a key again is
+-- normal in a retry or after a restore, so in those cases it warns only if the payload differs.
 
 CREATE OR REPLACE FUNCTION outbox_report_reuse(
   event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
@@ -839,7 +848,8 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
 DECLARE
-  -- The command rehearse, which never commits, sets twinbox.rehearsal to get new ids, so that it also sees events that were scheduled before.
+  -- The command rehearse runs handlers without committing. It sets twinbox.rehearsal to change the event's id, so that an event that was
+  -- already scheduled shows up in its output instead of being skipped as a duplicate.
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key || coalesce(current_setting('twinbox.rehearsal', true), ''));
   doubt    CONSTANT jsonb := coalesce(nullif(current_setting('twinbox.doubt', true), ''), '{}');
   refusal  CONSTANT text := CASE
@@ -907,8 +917,9 @@ END
 $$;
 
 -- ==== outbox_scheduled_doubt
--- Returns the attribute outbox_doubt if a scheduled event may have been emitted between a backup and its restore, and otherwise {}. An event
--- that was scheduled again while the database was on hold also gets the attribute, because its original due_at may have been earlier.
+-- Returns the attribute outbox_doubt if a scheduled event may already have been emitted between a backup and its restore, and otherwise an
+-- empty object. An event that was scheduled during the restore gets the attribute whatever its due_at. It may be the repeat of an event
+-- that the restore erased, and that was due earlier.
 
 CREATE OR REPLACE FUNCTION outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz)
 RETURNS TABLE (doubt jsonb)
@@ -933,7 +944,8 @@ AS $$
     FROM (SELECT backup, doubt_until FROM twinbox_restore
           UNION ALL SELECT coalesce(active_at, 'epoch'), now() FROM twinbox_database WHERE twinbox_is_held('')) AS lost
     WHERE (scheduled_at <= doubt_until OR attributes ->> 'outbox_doubt' IS NOT NULL)
-      -- Assume the earliest case: an event that was scheduled again after a restore was first scheduled right after the backup, with the same delay.
+      -- An event that was scheduled after a restore may be the repeat of one that the restore erased. Compute the earliest time at which
+      -- that original could have been due, which is the time of the backup plus the same delay.
       AND due_at - greatest(scheduled_at - backup, '0') <= doubt_until)
 $$;
 

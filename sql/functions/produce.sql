@@ -68,14 +68,16 @@ END
 $$;
 
 -- ==== produce_changed_again
--- A trigger that keeps a changed row from switching between accepted and reported while its event key alternates between payloads.
+-- A trigger that decides whether to report a changed row again after an operator has accepted it. If a source keeps alternating between
+-- payloads for one event key, the row would otherwise be reported again every time.
 
 CREATE OR REPLACE FUNCTION produce_changed_again()
 RETURNS trigger
 LANGUAGE plpgsql
 AS $$
 BEGIN
-  -- An accepted row stays accepted if its new payload has been seen twice before, which shows that payloads alternate. Any other payload is reported.
+  -- If this event key has had the new payload twice before, the source is only alternating between known payloads, so keep the operator's
+  -- acceptance. Otherwise clear it, so that the change is reported again.
   new.accepted_hash := CASE WHEN old.accepted_hash = old.payload_hash AND cardinality(array_positions(old.earlier_hashes, new.payload_hash)) > 1
                             THEN new.payload_hash END;
   new.earlier_hashes := (old.payload_hash || old.earlier_hashes)[1 : 20];
@@ -194,8 +196,9 @@ AS $$
 $$;
 
 -- ==== produce_recall_names
--- Records the names that existing watermarks show to be in use, before twinbox_use_names checks for renames. A topic keeps a source that it has
--- read before, and the query is recorded for every topic that has read the source.
+-- Fills twinbox_name from the existing watermarks, so that the check for renames (twinbox_use_names) knows about earlier runs. If this
+-- topic has a watermark for the source, records that it uses the source. Also records every topic with a watermark for the source as a user
+-- of this query.
 
 CREATE OR REPLACE FUNCTION produce_recall_names(its_topic text, its_source text, query_hash text)
 RETURNS void
@@ -258,7 +261,8 @@ AS $$
     FROM produce_watermark AS w
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
-      -- A topic or source that still has runs is not an earlier name, so ignore it: it may use the same event keys for other events.
+      -- Ignore a topic and source that have run since the current ones first ran. They are in use side by side, so this is no rename, and
+      -- equal event keys may mean different events.
       AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
   )
@@ -299,8 +303,8 @@ END
 $$;
 
 -- ==== produce_similar_topics
--- Returns the topics that may be earlier names of this topic: those that have used its query or source, unless they are known to read other
--- tables. If there are none, records that the topic may use the query. Call this function before twinbox_use_names.
+-- Detects a renamed topic. Returns the other topics that have used the same query or source. Leaves out those that are known to read
+-- different BigQuery tables. If no topic is left, records that this topic may use the query. Call this function before twinbox_use_names.
 
 CREATE OR REPLACE FUNCTION produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (name text, has_known_tables boolean)
@@ -350,7 +354,8 @@ IMMUTABLE
 RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
 -- ==== produce_try_names
--- Returns the renamed settings that would keep produce from starting. The command preview uses this function, so it rolls back what the check records.
+-- Runs the check with which produce refuses to start after a topic or source was renamed, and returns the settings that fail it. Rolls back
+-- what the check writes, because this is a dry run for the command preview.
 
 CREATE OR REPLACE FUNCTION produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)

@@ -80,7 +80,8 @@ $$;
 -- ==== reconcile_first_keys
 -- Returns the 1,000 oldest message keys in a consumer's inbox.
 
--- The index on created_at can filter but not sort. So try ever later cut-off times, taken from a sample of the inbox, until 1,000 keys match.
+-- The index on created_at cannot return rows in order, and sorting the whole inbox would be slow. So sort only the rows before a cut-off
+-- time, and move the cut-off later until there are 1,000. The cut-off times come from a sample of the inbox.
 CREATE OR REPLACE FUNCTION reconcile_first_keys(its_consumer text)
 RETURNS text[]
 LANGUAGE plpgsql
@@ -148,8 +149,9 @@ AS $$
 $$;
 
 -- ==== reconcile_status
--- Returns the state of each pair of totals queries. The column "verdict" is the id of the newest open difference, or else of the last balanced
--- result. unconfirmed_since is NULL unless a nightly run is expected.
+-- Returns the state of each comparison of totals that reconcile makes. The column "verdict" is the id of a row in reconcile_result. That
+-- row is the newest with an unresolved difference or, if there is none, the newest that balanced. unconfirmed_since is NULL unless the
+-- comparison runs nightly.
 
 CREATE OR REPLACE FUNCTION reconcile_status()
 RETURNS TABLE (consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)

@@ -35,7 +35,8 @@ BEGIN
                             '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
-    -- A renamed consumer inherits its old topics that have unpublished events, so that renaming the topic at the same time is still refused.
+    -- Renaming a topic is refused while it has unpublished events, and that check finds the old topic by the consumer's name. Record such
+    -- topics under the consumer's new name too, so that renaming both at once does not bypass the check.
     INSERT INTO twinbox_name
     SELECT setting, its_value, value
     FROM twinbox_name
@@ -93,8 +94,9 @@ END
 $$;
 
 -- ==== twinbox_begin_restore
--- Records a restore, puts in doubt the events that may have been published since the backup, and returns the time until which events are in
--- doubt. The parameter "stopped" is set if only an inbox was restored, and is the time when that inbox was last used.
+-- Records a restore, and adds the attribute outbox_doubt to the events that may already have been published since the backup. Returns the
+-- cut-off time. Events emitted before it may already have been handled.
+-- If only a consumer's inbox was restored, the parameter "stopped" is when that inbox was last used. Otherwise it is NULL.
 
 CREATE OR REPLACE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
 RETURNS timestamptz
@@ -103,7 +105,8 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
-  -- its_backup is the time of the backup's last heartbeat, so allow for another 15 seconds of work in the backup.
+  -- intact_until estimates up to when the restored data is complete. its_backup is only the last heartbeat that the backup contains, so the
+  -- backup itself may be up to 15 seconds newer.
   INSERT INTO twinbox_restore (backup, doubt_until, intact_until)
   VALUES (its_backup, coalesce(stopped, now()),
           (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
@@ -118,14 +121,16 @@ AS $$
     AND attributes ->> 'outbox_doubt' IS NULL;
   UPDATE pubsub_outbox_scheduled
   SET attributes = outbox_doubt(its_backup) || attributes
-  -- Scheduled events need marking only if the parameter "stopped" ends the doubt in the past. outbox_scheduled_doubt covers the other case.
+  -- Events that were scheduled up to the restore's doubt_until get outbox_doubt when they fall due (see outbox_scheduled_doubt). If
+  -- "stopped" is given, doubt_until is in the past, so add the attribute here to the events scheduled since then.
   WHERE stopped IS NOT NULL AND EXISTS (TABLE twinbox_hold) AND scheduled_at > stopped;
   SELECT coalesce(stopped, now());
 $$;
 
 -- ==== twinbox_check_database
--- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. finding is what a reconnected
--- process has noticed ("lost work", "lost heartbeat" or "lost nothing"), or "operator" to force a hold.
+-- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. A process that has reconnected
+-- checks whether its last writes still exist, and passes the result as the parameter "finding", which is 'lost work', 'lost heartbeat' or
+-- 'lost nothing'. The value 'operator' forces a hold.
 
 CREATE OR REPLACE FUNCTION twinbox_check_database(its_instance text, its_process uuid, finding text)
 RETURNS boolean
@@ -147,24 +152,27 @@ BEGIN
     CASE WHEN here.timeline <> known.timeline THEN 'timeline' END,
     nullif(finding, 'lost nothing')], NULL);
   IF signs <> '{}' THEN
-    -- If the server itself shows no sign of the restore, a new process may have advanced active_at since. So estimate the time of the backup
-    -- from the last heartbeat of the process that reports the loss.
+    -- active_at, the last recorded activity, normally tells when the backup was taken. But this restore went unnoticed at first, so a new
+    -- process may have updated active_at since. Use the calling process's last heartbeat that survived the restore instead.
     IF known.held_at IS NULL AND signs <@ ARRAY['lost work', 'lost heartbeat', 'operator'] THEN
       known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
     END IF;
     known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
-    -- Every process reports the same loss, so keep the hold's start time unless the database has been copied or recovered again.
+    -- Each process reports the same restore when it reconnects, so keep the start time of an existing hold. Reset it only if the database
+    -- has been copied or recovered once more.
     known.held_at := CASE WHEN known.held_at IS NULL OR signs && ARRAY['copy', 'timeline'] THEN now() ELSE known.held_at END;
     known.released := '{}';
   END IF;
-  -- End the hold if a process that was active until the timeline changed has found all its commits, which proves a failover without loss.
+  -- A new WAL timeline can mean a restore, or just a failover. If a process was running right up to the change and still finds all its
+  -- commits, nothing was lost, so end the hold.
   IF known.cause = 'timeline' AND finding = 'lost nothing' AND seen BETWEEN known.active_at - interval '15 seconds' AND known.held_at THEN
     known.held_at := NULL;
     known.cause := NULL;
   END IF;
   UPDATE twinbox_database
   SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
-      -- If the caller that starts a hold does not know the instance, forget the recorded one, so that a new instance causes no second hold.
+      -- A change of the Cloud SQL instance's name starts a hold. If this caller starts a hold without knowing the name, clear the recorded
+      -- name. Otherwise, the next process to report the new name would start a second hold for the same restore.
       instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
       active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
   RETURN known.held_at IS NOT NULL;
@@ -187,7 +195,8 @@ AS $$
   SELECT 'Write ' || string_agg(
     CASE
       WHEN kind = 'event' AND (of_kind > 1 OR value <> id) THEN event
-      -- Suggest the prefix in upper case, because the same text with a lower-case prefix is another message's key.
+      -- The operator's id already has a prefix such as "key", but that whole text is also the key of something else. Suggest the prefix in
+      -- upper case, which is unambiguous because prefixes ignore case and keys do not.
       WHEN value <> id THEN upper(kind) || ':' || value
       ELSE kind || ':' || value
     END || ' for ' || CASE
@@ -246,7 +255,8 @@ BEGIN
       AND source IN (SELECT source FROM produce_watermark)
       AND payload_hash IN (
         SELECT payload_hash FROM sent WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
-      -- A consumer whose message key comes from the payload recognises the copies, because renaming the topic does not change that key.
+      -- Renaming a topic changes its event ids, but not the payloads. So a consumer that takes its message key from the payload still skips
+      -- these events as duplicates.
       AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
   )
   SELECT DISTINCT event
@@ -256,8 +266,9 @@ END
 $$;
 
 -- ==== twinbox_end_hold
--- Ends the hold that began at the given time, for one consumer or, if its_consumer is NULL, for the whole database. The whole hold also ends
--- once every consumer that has run since the backup is released.
+-- Ends the hold that stops work after a restore. The parameter "began" must be the start time of the current hold. If its_consumer is NULL,
+-- all work resumes. Otherwise only that consumer resumes, and the rest follows once this has been done for every consumer that was running
+-- at the backup or later.
 
 CREATE OR REPLACE FUNCTION twinbox_end_hold(began timestamptz, its_consumer text, reason text)
 RETURNS bigint
@@ -324,7 +335,8 @@ LANGUAGE sql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
-  -- Version 0.5.0 adds each event's message key to the ids. Prefix numeric keys with "key:", so that they are not read as ids of stored messages.
+  -- Twinbox 0.5.0 passes message keys as well as event ids in the parameter "ids". Mark a numeric message key with the prefix "key", so
+  -- that it is not mistaken for the id of a stored message.
   WITH added AS (
     SELECT key
     FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(SELECT twinbox_uuid(unnest(ids))))
@@ -358,7 +370,8 @@ BEGIN
   SELECT array_agg(consumer ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(key ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(stored) FILTER (WHERE key IS NULL AND stored IS NOT NULL),
-         -- A row without a message id does not count as received, because it comes from erasing a message that had not arrived.
+         -- Erasing a message before it arrives leaves a placeholder row with an empty message_id. Such a row does not mean that the
+         -- consumer has received the message.
          bool_or(consumer = its_consumer AND coalesce((SELECT message_id <> '' FROM transactional_inbox_dead_letter WHERE id = stored), inbox_knows(consumer, key))),
          array_agg(key) FILTER (WHERE consumer = its_consumer AND key IS NOT NULL),
          min(consumer) FILTER (WHERE consumer <> its_consumer AND (key IS NOT NULL OR stored IS NOT NULL))
@@ -504,8 +517,8 @@ AS $$
 $$;
 
 -- ==== twinbox_has_run
--- Returns whether a consumer (side "inbox") or a topic (side "outbox") has any rows in this database. The tables alone prove nothing, because
--- every database has them all.
+-- Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows, because every Twinbox
+-- database has both the inbox and the outbox tables, even if it uses only one side.
 
 CREATE OR REPLACE FUNCTION twinbox_has_run(side text, its_name text)
 RETURNS boolean
@@ -562,7 +575,8 @@ $$;
 CREATE OR REPLACE FUNCTION twinbox_lock_with_retries(lock_statement text)
 RETURNS void
 LANGUAGE plpgsql
--- The timeout is so short that even three lock waits end before PostgreSQL checks for deadlocks, which could abort a service's transaction.
+-- After a second of waiting, PostgreSQL checks for deadlocks, and could abort a service's transaction. With this timeout, the migration
+-- gives up before that, even if it waits for three locks in a row.
 SET lock_timeout TO '250ms'
 AS $$
 DECLARE
@@ -725,8 +739,8 @@ AS $$
            coalesce(inbox_event_id(l.attributes),
                     CASE WHEN key_parts = 'attributes.outbox_id' OR outbox_origin(twinbox_uuid(m.key)) IS NOT NULL THEN twinbox_uuid(m.key) END) AS event,
            coalesce(l.consumer, its_consumer) AS consumer, m.key, coalesce(l.id, number) AS stored,
-           -- Every id that a stored message has ever had counts as known, so that the id does not change its meaning once the message is applied
-           -- and deleted.
+           -- A number counts as a stored message's id if the sequence has ever issued it, even if the row is gone. Otherwise, once message
+           -- 7 is applied and deleted, the same command could take 7 for another message's key.
            l.id IS NOT NULL OR CASE kind
              WHEN 'key' THEN inbox_knows(its_consumer, value)
              ELSE number BETWEEN 1 AND (SELECT coalesce(pg_sequence_last_value(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id')), 0))
@@ -750,9 +764,11 @@ AS $$
 $$;
 
 -- ==== twinbox_readings
--- Returns what each of an operator's ids can mean: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). An id is
--- ambiguous if it names different things. One meaning can have several rows. If its_consumer is NULL, only events are searched. With
--- read_payloads, a scan of the topic also finds the events of message keys.
+-- Returns everything that each id typed by an operator could refer to. For example, 7 could be a stored message's id, a message key or an
+-- event key. The operator can choose one with the prefix "stored", "key" or "event". is_ambiguous is true if the id matches different
+-- things. One match can have several rows.
+-- If its_consumer is NULL, only events are searched. If read_payloads is true, the topic's payloads are scanned to find the event that a
+-- message key belongs to.
 
 CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
@@ -935,7 +951,8 @@ AS $$
 $$;
 
 -- ==== twinbox_split
--- Splits a list at commas and line breaks. Only NULL gives no rows, so that a lone comma is not mistaken for a missing filter, which selects everything.
+-- Splits a list at commas and line breaks. A text without entries, such as a lone comma, is returned as one row. Callers would take an
+-- empty result to mean "no filter", and select everything.
 
 CREATE OR REPLACE FUNCTION twinbox_split(ids text)
 RETURNS SETOF text

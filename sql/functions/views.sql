@@ -294,7 +294,8 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
              CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
-             -- partly_done is NULL instead of false, so that it does not change the hashed group_id of other failures.
+             -- Use NULL instead of false, because concat_ws skips NULL when group_id is computed. So partly_done affects the group_id only
+             -- where it is true.
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
              END AS partly_done

@@ -77,7 +77,7 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM reconcile_status() AS s
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
-  -- If a query's folder has no consumer, its reconcile results have TOPIC/SOURCE as their consumer name.
+  -- reconcile can also run for a BigQuery query without a consumer. It then stores TOPIC/SOURCE in the column "consumer".
   WHERE s.consumer IN (SELECT consumer FROM consumer) OR starts_with(s.consumer, :topic || '/')
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,

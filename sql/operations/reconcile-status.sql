@@ -2,7 +2,8 @@
 -- balanced. The amounts are shown as JSON.
 SELECT s.consumer, s.name, s.state, verdict.checked_at, verdict.since, verdict.until, verdict.groups, verdict.differing,
        verdict.totals, verdict.examples, verdict.reason, s.balanced_at, s.unconfirmed_since,
-       -- The later_ columns describe the latest run of reconcile if its result was neither "balanced" nor "different".
+       -- If the latest run of reconcile reached no verdict, for example because it failed, later_at, later_result and later_reason describe
+       -- that run.
        later.checked_at AS later_at, later.result AS later_result, later.reason AS later_reason
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict

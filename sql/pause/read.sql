@@ -1,5 +1,5 @@
--- Returns the pause of a route set, if any. Runs after the heartbeat (report.sql) has committed, so if this query misses a new pause, the
--- pause command sees the heartbeat and waits for this process.
+-- Returns the operator's pause that applies to this process, if any. Run this only after the process's heartbeat (report.sql) has
+-- committed. Then, if a pause begins just after this query, the command pause sees the heartbeat and waits for this process to stop.
 SELECT id, who, reason
 FROM twinbox_pause
 WHERE part = ? AND name = ?

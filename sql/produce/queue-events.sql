@@ -9,7 +9,8 @@ WITH page AS MATERIALIZED (
 queued AS (
   INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key)
   SELECT id, topic_name, source, event_key, payload,
-         -- A row from before a recent restore may already have been published after the backup, so mark its event as in doubt.
+         -- If a BigQuery row is older than a recent database restore, its event may already have been published, and the restore may have
+         -- erased the record of that. Warn consumers with the attribute outbox_doubt.
          CASE WHEN watermark < restore.until THEN outbox_attributes(parsed) || outbox_doubt(least(watermark, restore.backup)) ELSE outbox_attributes(parsed) END,
          ordering_key
   FROM page, (SELECT min(backup), max(doubt_until) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days') AS restore (backup, until)

@@ -1,5 +1,6 @@
--- Decides whether events that have not arrived after 15 minutes are lost, or may still be in the subscription. Pub/Sub has no order across
--- keys, so within its retention period, events count as lost only if the consumer is reading and no longer receives old events.
+-- Decides whether events that have not reached the consumer 15 minutes after publishing are lost, or may still be in its subscription.
+-- Pub/Sub can deliver newer events first, so their arrival proves nothing. An event counts as lost if Pub/Sub's retention period is over,
+-- or if the consumer is running and has stopped receiving old events.
 WITH sight AS (
   SELECT :has_outbox AND :consumer <> '' AND NOT (:is_separate AND :key_parts <> 'attributes.outbox_id') AS sees_events
 ),
@@ -36,7 +37,8 @@ arrival (done_at, arrived_at) AS (
         UNION ALL SELECT key, last_failed_at FROM inbox_message WHERE consumer = :consumer) AS message (key, at)
   WHERE :key_parts = 'attributes.outbox_id' AND (TABLE sight) AND at > now() - interval '15 minutes'
   UNION ALL
-  -- An event cannot be looked up by a custom message key, so scan all recent events, but only if some events are missing.
+  -- If the consumer sets twinbox.consume.key, its inbox has no event ids to look up. So go through all recent events, and check when each
+  -- arrived. That is slow, so do it only if some events are missing.
   SELECT done_at, reconcile_arrival(:consumer, :key_parts, id)
   FROM pubsub_outbox_done
   WHERE :key_parts <> 'attributes.outbox_id' AND EXISTS (TABLE missing)
@@ -52,7 +54,8 @@ verdict AS (
     AND arrived_at > greatest(now() - interval '15 minutes', done_at + interval '5 minutes')
 )
 SELECT lost_before, coalesce(sum(count) FILTER (WHERE done_at >= lost_before), 0) AS waiting, 0 AS moving, 0 AS stuck, NULL AS cause, NULL AS republish_from, '' AS scheduled_topics,
-       -- If the outbox's events cannot be checked, assume that the backlog from when the consumer stopped is still in Pub/Sub.
+       -- If the outbox cannot be compared with the inbox, assume that everything published since shortly before the consumer was stopped or
+       -- paused is still in Pub/Sub.
        CASE WHEN (TABLE sight) THEN min(created_at) FILTER (WHERE done_at >= lost_before)
             ELSE least(CAST(:paused_at AS timestamptz), :stopped_at) - interval '15 minutes' END AS waiting_since,
        coalesce(sum(count) FILTER (WHERE done_at < lost_before AND is_early IS NOT TRUE), 0) AS lost

@@ -1,10 +1,11 @@
--- Returns whether a consumer has been reading for the last 15 minutes, when it first ran, and its first message keys. A consumer without a
--- row in transactional_inbox_consumer has never been seen running.
+-- Returns whether a consumer has been receiving from Pub/Sub for the last 15 minutes, when it first ran, and the keys of the oldest
+-- messages that it has received. A consumer has no row in transactional_inbox_consumer until it has been seen running.
 SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at END AS stopped_at,
        p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
-       -- A consumer that was first seen during a restore may have started at any time since the backup, so use the backup's time.
+       -- If the consumer's recorded start is between a backup and the end of its restore, the restore may have erased an earlier start.
+       -- Assume the earliest possible one, which is the time of the backup.
        least(began_at, (SELECT min(backup) FROM twinbox_restore WHERE began_at BETWEEN backup AND doubt_until)) AS began_at,
        twinbox_is_held(:consumer) AS is_held,
        -- Leave out erased events, because erasing puts the message key into the inbox even if the consumer never received the event.

@@ -25,8 +25,9 @@ scheduled AS (
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (
-           -- A backfill or a rarely updated table can emit old rows, so a run's time range is not final while its events may be in flight.
-           -- A run that has not finished after two hours counts as crashed.
+           -- A recent run may have emitted rows with old timestamps, as in a backfill or from a rarely updated table. While its events may
+           -- still be on their way, amounts are final only up to where that run began to read. A run that has not finished after two hours
+           -- counts as crashed.
            SELECT min(since)
            FROM produce_run
            WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)

@@ -1,4 +1,5 @@
--- Returns the start of the time range to reconcile: by default the previous period, or earlier if older totals differ or are unchecked.
+-- Returns the start of the time range to reconcile. Unless the operator has chosen one, it is the default start in the parameter "period".
+-- It moves further back to cover older totals that still differ, or that the nightly run has not confirmed yet.
 WITH pair AS (
   SELECT min(since) FILTER (WHERE result = 'balanced') AS balanced,
          coalesce(max(until) FILTER (WHERE scheduled AND (result = 'balanced' AND unsettled = 0 OR accepted_at IS NOT NULL)),

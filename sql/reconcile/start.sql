@@ -1,14 +1,16 @@
 -- Returns when a consumer started, and the time (origin) from which the consumer should have an event for every row of its topic.
 WITH consumer AS (
-  -- A backlog or a history is older than the consumer's first process, so also consider when its first events were published.
+  -- A consumer can receive events from before it first ran, from its subscription's backlog or from inbox-history. In that case, it counts
+  -- as having started when the oldest of them was published.
   SELECT least(CAST(:began_at AS timestamptz), min(done_at)) AS began_at
   FROM pubsub_outbox_done
   WHERE id = ANY (ARRAY(SELECT twinbox_uuid(unnest(CAST(:first_keys AS text[])))))
   HAVING :key_parts = 'attributes.outbox_id'
 ),
 late AS (
-  -- The consumer counts as added later only if the topic published over 15 minutes before the consumer started. The margin is needed
-  -- because the consumer's first message keys may not include the topic's very first event.
+  -- Detect a consumer that was added after its topic began to publish, and so is not expected to have the earlier events. Allow a margin of
+  -- 15 minutes, because the start is estimated from the first messages that it received, which may not include the topic's very first
+  -- event.
   SELECT began_at FROM consumer WHERE reconcile_has_published(:topic, began_at - interval '15 minutes')
 ),
 topic AS (

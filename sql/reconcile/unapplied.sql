@@ -5,8 +5,8 @@ SELECT :moving + count(*) FILTER (WHERE NOT stuck) AS moving,
        coalesce(:cause, (SELECT min(part || ' of ' || name || ' is paused.') FROM twinbox_pause WHERE name = CASE part WHEN 'consume' THEN :consumer ELSE :topic END)) AS cause,
        -- List all topics with scheduled events, because any scheduled event may change the ledger, directly or through follow-up events.
        concat_ws(',', :scheduled_topics, (SELECT string_agg(topic_name, ',') FROM (SELECT DISTINCT topic_name FROM pubsub_outbox_scheduled) AS each)) AS scheduled_topics,
-       -- Events from before republish_from are unsafe to republish: they would also reach a consumer that started later, or that would not
-       -- recognise them as duplicates.
+       -- A republished event goes to every consumer of the topic. For events from before republish_from, that is unsafe. Some consumer
+       -- either started later and should not get them, or would not recognise them as duplicates.
        greatest(:republish_from, (
          SELECT max(CASE WHEN (SELECT count(*) > 1 OR min(value) LIKE '%message-id%' FROM twinbox_name WHERE setting = 'twinbox.consume.key' AND used_by = consumer) THEN now()
                          WHEN consumer <> :consumer THEN began_at END)

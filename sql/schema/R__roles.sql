@@ -47,7 +47,8 @@ BEGIN
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
   LOOP
     IF converts THEN
-      -- The converting overloads of outbox_put and outbox_schedule can be public, because the overload that they call checks permissions.
+      -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
+      -- because the caller still needs permission for the main overload.
       EXECUTE format('ALTER FUNCTION %s SECURITY INVOKER RESET search_path', routine);
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO PUBLIC', routine);
     ELSE

@@ -1,4 +1,5 @@
--- Records that a job's schedule is in use. Returns the job's due time, and the start of the last successful produce run since that time.
+-- Records that a process is still using this schedule for a job, and returns when the job is due. If produce has already run successfully
+-- since the due time, ran_at is the start of the latest such run.
 WITH replaced AS (
   DELETE FROM twinbox_tick
   WHERE (job, name, source) = (:job, :name, :source) AND schedule <> :schedule AND seen_at < now() - interval '10 minutes'

@@ -12,7 +12,8 @@ BEGIN
       EXECUTE format('CREATE CAST (%s AS refcursor) WITH INOUT AS IMPLICIT', string);
     END IF;
   END LOOP;
-  -- outbox_put_accept_maps does not exist before the schema is upgraded. In that case, the Job migrate calls it later.
+  -- Call the function outbox_put_accept_maps if it exists. It is missing until the schema has been upgraded, and in that case the
+  -- migration Job calls it later.
   accept := to_regproc('outbox_put_accept_maps');
   IF accept IS NULL THEN
     RAISE NOTICE 'The casts are created. outbox_put takes maps after the next run of the Job migrate.';

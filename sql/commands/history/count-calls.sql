@@ -1,7 +1,8 @@
 -- Counts the calls that the consumer will make or waive. The table history_key holds the message keys from this run of inbox-history.
 WITH stored AS (
   SELECT l.idempotency_key AS key, c.waived IS TRUE AS is_waived,
-         -- The prefix "Restored" marks a stored message that was copied from the outbox. All versions write it, so never change it.
+         -- If a stored message was copied from the outbox instead of delivered by Pub/Sub, its column "reason" starts with "Restored". All
+         -- versions of Twinbox write this word, so never change it.
          c.consumer IS NOT NULL OR l.attempts + l.failures > 0 OR l.reason NOT LIKE 'Restored%' AS is_live
   FROM transactional_inbox_dead_letter AS l
   LEFT JOIN LATERAL (

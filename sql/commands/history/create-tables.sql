@@ -12,8 +12,9 @@ CREATE TEMPORARY TABLE source_row (
 
 CREATE INDEX ON source_row (id);
 
--- The table history holds the published events in delivery order. The payload is in the outbox if seq is set, else in BigQuery if line is
--- set, else missing. An unpublished event has a message key instead of a position, a batch and a message id.
+-- The table history lists the topic's events. Published events are numbered in delivery order. Unpublished events have a message key, but
+-- no position, batch or message_id.
+-- An event's payload is in the outbox row "seq" or, if seq is NULL, in the BigQuery row "line". If both are NULL, the payload is missing.
 CREATE TEMPORARY TABLE history (
   position     bigint,
   batch        bigint,

@@ -1,11 +1,14 @@
--- Waives the call of an event from BigQuery if its row is older than --calls-from. The event may have been emitted much later than that.
+-- Marks events from BigQuery that are older than --calls-from, so that they are applied without calling the external service. An event's
+-- age comes from its BigQuery row's timestamp, because an old row may have been emitted only recently.
 UPDATE history AS h
 SET (is_waived, is_undated) = (
   SELECT (min(r.watermark) < CAST(:calls_from AS timestamptz)) IS TRUE,
-         -- A changed row may originally have had an earlier watermark, so the date of its event counts as unknown.
+         -- If a BigQuery row has changed since it was emitted, its timestamp may have moved forward too. A recent timestamp then does not
+         -- prove that the event is recent, so mark the event as undated.
          bool_or(r.watermark < CAST(:calls_from AS timestamptz)
                  OR r.watermark IS NOT NULL AND substr(sha256(r.payload), 1, 16) IS NOT DISTINCT FROM h.payload_hash) IS NOT TRUE
-         -- produce keeps running, so an event that was emitted after the query was read may have no row here. Treat the event as new.
+         -- An event that was emitted after this command queried BigQuery may have no row in source_row. Such an event counts as recent, not
+         -- as undated.
          AND (count(*) > 0 OR h.emitted_at < CAST(:read_at AS timestamptz))
   FROM source_row AS r
   WHERE r.id = h.id)

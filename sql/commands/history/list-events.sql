@@ -20,7 +20,8 @@ placed AS (
   SELECT *,
          CASE
            WHEN seq IS NULL THEN line
-           -- A republished event can stay in the outbox longer than later events, so sort it by its position in the query result.
+           -- Events that are still in the outbox normally sort last, as the newest. But an old event may still be there because it was
+           -- republished. Sort it among the old events, by its position in the BigQuery result.
            WHEN jsonb_exists(attributes, 'outbox_created_at') AND emitted_at < (SELECT max(emitted_at) FROM event WHERE seq IS NULL) THEN line
          END AS early
   FROM event

@@ -11,8 +11,9 @@ CROSS JOIN LATERAL (
   UNION ALL
   SELECT payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key FROM source_row WHERE line = h.line AND h.seq IS NULL
   OFFSET 0) AS event
--- Remove the attributes that warn of an earlier delivery, because the event is new to this consumer. After a restore, keep outbox_doubt,
--- because the record of an earlier call or follow-up event may have been lost.
+-- The attributes outbox_created_at and outbox_doubt warn that an event may have been handled before. Remove them, because the event is new
+-- to this consumer. Keep outbox_doubt if the database was restored, because the restore may have erased the record that the consumer
+-- handled the event.
 CROSS JOIN LATERAL (
   SELECT event.attributes - 'outbox_created_at' - CASE WHEN :is_restored THEN '{}' ELSE ARRAY['outbox_doubt'] END
            || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes

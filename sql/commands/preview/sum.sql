@@ -2,7 +2,8 @@
 WITH total AS (
   SELECT fields[1 : (:by)] COLLATE "C" AS names, i, count(*) AS events, sum(amount) AS amount, count(*) - count(amount) AS missing
   FROM judged
-  -- If there are no amount fields, generate one index past the end of the array, so that the events are still counted.
+  -- The join makes one row per event and amount field. If there are no amount fields, still make one row, with a NULL amount, so that the
+  -- event is counted.
   CROSS JOIN generate_series(:by + 1, greatest(:by + 1, cardinality(CAST(:fields AS text[])))) AS i
   CROSS JOIN LATERAL (SELECT CASE WHEN fields[i] ~ :number THEN CAST(fields[i] AS numeric) END) AS number (amount)
   WHERE state = 'new'

@@ -1,4 +1,5 @@
--- Lists the consumers with their recorded settings. topic and key_parts are NULL unless exactly one value is recorded.
+-- Lists the consumers with the settings that their processes have recorded. The column "topic" is NULL if a consumer has recorded no topic,
+-- or several. The same goes for key_parts, which is the setting twinbox.consume.key.
 SELECT consumer AS name, topic, key_parts, CAST(repeat_call AS text) AS repeat_call,
        inbox_has_applied(consumer, 'infinity') AS has_begun
 FROM (SELECT used_by,

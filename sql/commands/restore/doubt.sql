@@ -1,5 +1,5 @@
--- Makes dead letters of the consumer's stored messages that could be applied twice under different ids, or whose call may have been made.
--- Returns one row per batch, with the batch's size and the total number of messages.
+-- After a restore, turns stored messages into dead letters if applying them could repeat an effect. Either the event may arrive again under
+-- a new id, or the external service may already have been called. Works in batches, and returns a row of counts for each.
 SELECT size, total, copies + CASE WHEN repeat_call IS NULL THEN 0 ELSE call_doubt(:consumer, keys, repeat_call, true) END AS dead
 FROM (SELECT array_agg(idempotency_key) AS keys, count(*) AS size, sum(count(*)) OVER () AS total
       FROM transactional_inbox_dead_letter

@@ -1,5 +1,6 @@
--- Returns when the consumer last used this database, if that was between the backup and the consumer's stop. A restored database has no
--- activity in that time range, so a row suggests that the database was not restored to this backup.
+-- Checks that the database really was restored to the given backup. If it was, it has no record of the consumer's work between the backup
+-- and the time when the consumer was stopped. Returns the time of the consumer's last activity if it is in that range, and otherwise no
+-- row.
 SELECT to_char(activity AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
 FROM greatest(
   (SELECT seen_at FROM transactional_inbox_consumer WHERE consumer = :consumer),

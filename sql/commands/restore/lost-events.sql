@@ -22,7 +22,9 @@ WITH event AS (
 ),
 in_its_key AS (
   SELECT *,
-         -- created_at is a transaction's start, and may be out of order. So an event is also affected if a later event of its key is.
+         -- The restore affects events that were created before the consumer stopped ("early"). But created_at is when an event's
+         -- transaction began, so it may not follow the order of the events. So also include every event that precedes an early event of its
+         -- ordering key.
          early OR ordering_key IS NOT NULL AND bool_or(early) OVER later AS affected,
          ordering_key IS NOT NULL AND bool_or(received AND discarded IS NOT TRUE) OVER later AS overtaken
   FROM event

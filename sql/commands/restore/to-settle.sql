@@ -1,4 +1,5 @@
--- Lists the consumers that have calls in doubt, or may have soon after a restore, with advice on the export that each consumer needs.
+-- Lists the consumers whose calls an operator has to check at the external service, with advice on which calls to export from it. Right
+-- after a restore, that is every consumer that makes calls. Otherwise, it is those that have calls in doubt.
 SELECT consumer, call_doubt_advice(consumer) AS advice
 FROM (SELECT consumer FROM transactional_inbox_consumer WHERE repeat_call IS NOT NULL AND :has_restored
       UNION

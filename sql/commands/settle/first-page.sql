@@ -4,7 +4,8 @@ WITH after_hold AS (
   FROM made
   WHERE kind = 'complete'
     AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) > inbox_doubt_until(:consumer)
-  -- Leave out repaired messages: they were applied after the hold, but their calls may have been made before the hold.
+  -- Look only for calls that were certainly made after the restore. So leave out messages that an operator has repaired. They were applied
+  -- after the restore, but their calls may be older.
   EXCEPT
   SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
 )

@@ -1,5 +1,6 @@
--- Matches each row of the export to a message, and decides whether the row proves a complete call. An idempotency key consists of the
--- message key, then /2, /3 and so on if an operator has repeated the call, and then the route's suffix.
+-- Matches each row of the export (the external service's list of calls) to a message, and decides whether the row proves that the whole
+-- call was made. Rows are matched by idempotency key. In KEY/2/charge, KEY is the message key, /2 appears only if an operator has repeated
+-- the call, and /charge is a suffix that the call's route adds.
 CREATE TEMPORARY TABLE made ON COMMIT DROP AS
 WITH own AS (
   SELECT coalesce(nullif(key_suffix, ''), 'none') FROM transactional_inbox_consumer
@@ -17,19 +18,23 @@ split AS MATERIALIZED (
     ORDER BY n DESC
     LIMIT 1) AS message (key, rest) ON true
 ),
--- A hand-written export has idempotency keys without a suffix. They prove a complete call, unless this CTE finds them to be ambiguous.
+-- A hand-written export lists plain message keys, without the suffix that the route adds to its idempotency keys. Such rows prove that the
+-- whole call was made, unless this CTE finds a sign that they could stand for another consumer's call, or for only part of a call.
 ambiguous AS MATERIALIZED (
-  -- If a message has rows with and without a suffix, the row without may be only a first request, or another consumer's call.
+  -- The export lists a message key both with and without a suffix, such as KEY/charge and KEY. The plain KEY may then be only the call's
+  -- first request, or another consumer's call.
   (SELECT key FROM split WHERE suffix = 'none' INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign))
   UNION ALL
-  -- Idempotency keys without a suffix are ambiguous if another consumer of the same events may have sent them.
+  -- Another consumer gets the same events, and may send plain message keys as its idempotency keys. So such keys in the export may be that
+  -- consumer's calls.
   SELECT consumer
   FROM transactional_inbox_consumer
   WHERE consumer <> :consumer AND repeat_call > '0' AND (key_suffix <> '' AND key_suffix_route = route_version) IS NOT TRUE
     AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (consumer, :consumer) GROUP BY value HAVING count(*) = 2)
          OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
   UNION ALL
-  -- If this consumer sends a suffix but the export has older calls without one, they may belong to a consumer in another database.
+  -- This consumer adds a suffix to its idempotency keys, yet the export has a key without one for a message that was applied before any
+  -- call in doubt. So the export may include the calls of another consumer, which uses another database.
   SELECT key
   FROM split, own
   WHERE suffix = 'none'

@@ -25,7 +25,8 @@ SELECT m.id, record.response,
          WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
          WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
          WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
-         -- If the call's settings have changed, the export may cover only the old account at the service, so require --complete-since.
+         -- Changed settings may mean that the consumer has switched accounts at the external service, and the export may cover only one of
+         -- them. So make the calls that it does not list only if the operator confirms with --complete-since that none is missing.
          WHEN :others = 'make' AND CAST(:since AS timestamptz) IS NULL AND (SELECT call_settings_advice(:consumer)) IS NOT NULL THEN 'two accounts'
          WHEN c.waived THEN 'waive'
          ELSE :others
@@ -36,7 +37,8 @@ LEFT JOIN record USING (key)
 WHERE m.consumer = :consumer
   AND (is_in_doubt
        OR state = 'in flight' AND c.doubt <> 'settled'
-       -- Include calls whose response from an earlier export makes the handler fail, so that this export can replace it.
+       -- An earlier run of call-settle may have stored a wrong response, on which the handler now fails. Include such calls, so that this
+       -- run can replace the response.
        OR c.doubt <> 'settled' AND complete = 1 AND c.answer <> record.response
           AND (SELECT NOT replay AND state IN ('dead', 'retrying') FROM inbox_message WHERE id = m.id))
   AND (CAST(:ids AS text) IS NULL OR m.id IN (SELECT id FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)))

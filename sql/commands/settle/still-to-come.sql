@@ -1,5 +1,6 @@
--- Returns the export's idempotency keys whose event is still scheduled or unpublished. Only events that are in doubt qualify, because the
--- call of any other event would be made again.
+-- Finds the calls in the service's export whose events have not reached the consumer yet, because they are still scheduled or unpublished.
+-- Returns their idempotency keys. Only events with the attribute outbox_doubt count. Without it, the consumer would repeat the call instead
+-- of waiting for an operator.
 WITH event AS (
   SELECT id, topic_name, payload, doubt || attributes AS attributes
   FROM pubsub_outbox_scheduled, outbox_scheduled_doubt(scheduled_at, due_at)

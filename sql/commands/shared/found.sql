@@ -1,8 +1,10 @@
--- Returns whether any id that was passed to a repair exists. If the repair changed nothing, this tells a repeated repair from a wrong id.
+-- Returns whether any of the ids that an operator passed to a repair exists. If the repair changed nothing, this shows whether the work was
+-- already done or the ids were wrong.
 WITH asked AS (
   SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
 )
--- A group of failures counts only if an earlier repair emptied it. A group that still has members belongs to another topic or consumer.
+-- The id of a group of failures counts as found only if an earlier repair has emptied the group. If the group still has members and this
+-- repair changed none, it belongs to another topic or consumer.
 SELECT EXISTS (SELECT FROM asked
                WHERE EXISTS (SELECT FROM twinbox_audit WHERE asked.id = ANY (groups))
                  AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
@@ -14,7 +16,8 @@ SELECT EXISTS (SELECT FROM asked
            LEFT JOIN inbox_message AS m ON m.id = r.stored
            WHERE CASE
                    WHEN m.id IS NOT NULL THEN :consumer IN (m.consumer, '')
-                   -- Applying a stored message deletes its row, so a known id counts as found even without a row.
+                   -- A stored message's row is deleted when the message is applied. So its id counts as found if it was ever assigned, even
+                   -- if the row is gone.
                    WHEN r.kind = 'stored' THEN r.is_known
                    ELSE EXISTS (SELECT FROM transactional_inbox WHERE consumer = r.consumer AND idempotency_key = r.key)
                  END)

@@ -1,4 +1,5 @@
--- Lists the topics and consumers that have run in this database, with each setting for which exactly one value is recorded.
+-- Lists the topics and consumers that have run in this database, each with its topic, source and twinbox.consume.key. A setting is left
+-- empty if the database knows no value for it, or several.
 WITH RECURSIVE emitted (topic) AS (
   -- Find the distinct topics with one index lookup each, instead of scanning the outbox.
   SELECT min(topic_name) FROM pubsub_outbox

@@ -85,7 +85,8 @@ RETURNS json
 LANGUAGE sql
 AS $$
   SELECT pg_temp.comparable(
-           -- Convert an expected delay, such as 1 month, to its exact length from today. Expected rows are those without an xmin.
+           -- A test may expect a scheduled event to have a delay such as 1 month. Convert that to its exact length from today, to compare
+           -- it with the actual delay. Only actual rows have the column xmin, so a row without it is the test's expectation.
            CASE WHEN relname = 'scheduled_events' AND relnamespace = pg_my_temp_schema() AND content -> 'xmin' IS NULL AND content ->> 'delay' IS NOT NULL
                 THEN CAST(CAST(content AS jsonb) || jsonb_build_object('delay', now() + CAST(content ->> 'delay' AS interval) - now()) AS json)
                 ELSE content END,

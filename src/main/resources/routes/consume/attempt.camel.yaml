@@ -11,7 +11,7 @@
             steps:
               - process:
                   id: attempt-memory
-                  description: Stores a message that may not fit into memory before applying it, so that it can crash only one process
+                  description: Stores a huge message as a dead letter before trying it, so that an out-of-memory crash is not repeated
                   ref: messageMemory
               - filter:
                   id: attempt-has-call
@@ -22,7 +22,7 @@
                   steps:
                     - process:
                         id: attempt-answer
-                        description: Calls the external service through direct:call, unless the response is known, and waits until a transaction may begin
+                        description: Calls the external service through direct:call, unless an earlier attempt got a response. Then waits for its turn to use the database
                         ref: callBeforeTransaction
               - to:
                   id: attempt-apply
@@ -37,5 +37,5 @@
                 steps:
                   - process:
                       id: attempt-store
-                      description: Stores the failed message through direct:dead-letter, with retries. Rethrows the failure if a batch shares the transaction
+                      description: Stores the failed message through direct:dead-letter. In a batch, rethrows instead, because another message may be at fault
                       ref: deadLetters

@@ -1,6 +1,6 @@
 - route:
     id: wake
-    description: Schedules stored messages that are still held back although no earlier message is left, for example after a restore
+    description: Releases stored messages that wait for an earlier message which no longer exists, for example after a database restore
     from:
       id: wake-poll
       uri: scheduler

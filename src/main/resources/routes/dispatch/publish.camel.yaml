@@ -17,7 +17,7 @@
             steps:
               - to:
                   id: publish-read
-                  description: Reads the claimed events. Without parametersCount, Camel would query metadata each time, and get payloads as text
+                  description: Reads the claimed events. parametersCount avoids a metadata query for each batch, and lets payloads arrive in binary
                   uri: sql:classpath:sql/dispatch/read-events.sql
                   parameters:
                     parametersCount: 1
@@ -29,7 +29,7 @@
                   method: adjust
               - to:
                   id: publish-send
-                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if no event has either result
+                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if Pub/Sub neither accepted nor rejected any
                   uri: google-pubsub
                   parameters:
                     projectId: "{{google.cloud.project}}"

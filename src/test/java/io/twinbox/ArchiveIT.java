@@ -82,13 +82,13 @@ class ArchiveIT {
   }
 
   @Test
-  void concurrentFirstStartsWriteOneClassDataArchiveAndADamagedArchiveIsIgnored()
-      throws IOException {
+  void theLauncherCreatesOneJvmClassCacheAndStillStartsIfTheCacheIsDamaged() throws IOException {
     String version = "Twinbox " + Pom.version() + "\n";
     assertThat(run(0, "unset CI; twinbox --version & twinbox --version; wait $!"))
         .isEqualTo(version + version);
     Patience.whileAProcessStarts().until(() -> run(0, "ls .cache/twinbox").matches("\\d+\\.jsa\n"));
-    // The JDK's class data archive lacks SQLException, so this shows that Twinbox's is in use.
+    // SQLException is not in the JDK's default class data archive. If the JVM loads it from an
+    // archive, that must be the archive that Twinbox has written.
     assertThat(
             run(
                 0,

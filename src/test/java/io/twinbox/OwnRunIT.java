@@ -18,7 +18,7 @@ import org.springframework.util.FileSystemUtils;
 class OwnRunIT {
 
   @Test
-  void commandsReachTheLocalRunOfTheirProjectAndKillingTheRunRemovesItsDatabase(@TempDir Path home)
+  void ifTwoProjectsRunLocallyEachCommandUsesTheDatabaseOfItsOwnProject(@TempDir Path home)
       throws IOException {
     Path first = home.resolve("first");
     Path copy = home.resolve("50% of a#b?c&d");

@@ -20,7 +20,7 @@ class PackagesTest {
 
   /** Rules out import cycles: a package may import only packages that are listed below it. */
   @Test
-  void packagesImportOnlyThoseBelowThemOnTheArchitecturePage() throws IOException {
+  void importsBetweenPackagesFollowTheOrderInTheArchitectureDocumentation() throws IOException {
     String page = Files.readString(Path.of("docs/architecture.md"));
     List<String> order = names(TABLE_ROW, page.substring(0, page.indexOf("## Tables")));
     assertThat(order).doesNotHaveDuplicates();

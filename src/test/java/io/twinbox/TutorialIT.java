@@ -71,7 +71,7 @@ class TutorialIT {
 
   @Test
   @Order(1)
-  void everyCommandPrintsWhatThePageShows() throws IOException {
+  void everyCommandPrintsTheOutputThatTheTutorialShows() throws IOException {
     follow(Tutorial.steps());
     isFinished = true;
   }
@@ -120,7 +120,7 @@ class TutorialIT {
 
   @Test
   @Order(3)
-  void theSecondPartEndsWithABalancedLedger() throws IOException {
+  void theBigQueryTutorialEndsWithALedgerThatMatchesItsSource() throws IOException {
     assumeTrue(LocalBigQuery.MISSING == null, LocalBigQuery.MISSING);
     stopTheRun();
     folder = home;

@@ -56,7 +56,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    // The name twinbox is reserved, because deploy-twinbox would count as the first environment.
+    // An environment cannot be named twinbox. Its folder would be deploy-twinbox, which Twinbox
+    // would mistake for the folder of the project's original environment.
     if (!name.matches("(?!twinbox$)[a-z]([a-z0-9-]{0,19}[a-z0-9])?")) {
       throw new IllegalArgumentException(
           "`%s` cannot be a name. Use up to 21 lower-case letters, digits and hyphens, such as staging. The name twinbox is reserved."
@@ -122,7 +123,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
             .replace("k8s/environment\n", "k8s/environment\n" + folders)
             .replace(" twinbox/k8s/", " ../" + first + "/twinbox/k8s/")
             .replace("namespace: twinbox", "namespace: " + namespace());
-    // The new environment copies cluster.tf, so its image must use the same registry location.
+    // The new environment gets a copy of the original environment's cluster.tf. So the name of its
+    // container image must have the same registry location as in the original environment.
     Matcher registry = REGISTRY.matcher(firstOverlay());
     if (registry.find() && Files.exists(first.dir().resolve("cluster.tf"))) {
       overlay = REGISTRY.matcher(overlay).replaceFirst(registry.group());
@@ -150,7 +152,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     Set<String> variables = new TreeSet<>(first.variables().keySet());
     destinations.forEach(destination -> variables.add(destination.variable()));
     if (destinations.stream().noneMatch(used -> used.setting().equals(Edition.PROVIDER))) {
-      // List PROVIDER_URL even though it is unused, because a consumer may get a call later.
+      // No folder uses the variable PROVIDER_URL yet. List it anyway, because the user may later
+      // add a call to an external service.
       variables.add(SettingNames.variable(Edition.PROVIDER));
     }
     String fromTerraform = template("environment.properties");
@@ -178,7 +181,10 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     return MODULE.matcher(template("main.tf")).replaceFirst(Matcher.quoteReplacement(own));
   }
 
-  /** Adds an empty settings.properties to the first environment. No rendered manifest changes. */
+  /**
+   * Adds an empty settings.properties to the project's original environment, if it has none. An
+   * empty file does not change what that environment deploys.
+   */
   private void giveSettingsToFirst() throws IOException {
     Path settings = first.dir().resolve(Environment.SETTINGS);
     if (!Files.exists(settings)) {

@@ -75,8 +75,9 @@ final class GrantCommand implements Callable<Integer> {
       admin.grantRoles(processes);
       processes.forEach((user, process) -> done.add(user + " has the permissions of " + process));
       if (service != null) {
-        // The Cloud Run service owns Twinbox's tables, but it still needs the process roles,
-        // because business-grants.sql may grant permissions to those roles.
+        // The Cloud Run service's database user already owns Twinbox's tables. It still needs roles
+        // such as twinbox_maintain, because business-grants.sql may give those roles access to the
+        // consumer's own tables.
         List.of("migrate", "consume", "maintain", "reconcile")
             .forEach(process -> admin.grantRoles(Map.of(service, process)));
         done.add(service + " has the permissions of the service on Cloud Run");

@@ -26,13 +26,19 @@ final class RunningProject {
     return RunRecord.database(RunRecord.folder(), asTyped(folder));
   }
 
-  /** Keeps the symbolic links in $PWD, because several projects may link to the same folder. */
+  /**
+   * Returns the folder's path as the user's shell sees it, without resolving symbolic links.
+   * Several projects may link to the same folder, and only this path shows which one is meant.
+   */
   private static Path asTyped(Path folder) {
     Path typed = Path.of(System.getenv().getOrDefault("PWD", ".")).resolve(folder).normalize();
     return Folders.real(typed).equals(Folders.real(folder)) ? typed : folder;
   }
 
-  /** Returns the working directory if it is in a project, since TWINBOX_TOPIC_DIR may be stale. */
+  /**
+   * Returns the working directory if it is inside a project, and otherwise TWINBOX_TOPIC_DIR. The
+   * working directory wins, because the variable may be left over from work on another project.
+   */
   private static Path folder() {
     Path here = Path.of(".");
     return Folders.project(asTyped(here)).isPresent()

@@ -143,7 +143,10 @@ public final class Backends implements AutoCloseable {
     return settings;
   }
 
-  /** Returns the JDBC URL. A development server's URL has a login that overrides the default. */
+  /**
+   * Returns the JDBC URL of the local run's database. For a team's development server, the URL
+   * includes a user and password, which override the embedded PostgreSQL's default login.
+   */
   String url() {
     return postgres == null ? server.url(database) : postgres.url();
   }

@@ -32,12 +32,18 @@ final class Edits {
     trackTableFiles();
   }
 
-  /** Records the files that define tables. Deleted files stay, so that a deletion is noticed. */
+  /**
+   * Adds the SQL files that create the consumers' tables to the tracked files. A file is never
+   * removed from that set, so that deleting the file also restarts the local run.
+   */
   private void trackTableFiles() {
     Folders.in(roots).forEach(dir -> tables.addAll(Includes.ofTables(dir)));
   }
 
-  /** Returns an edit that requires a restart, or null. After a failed start, every edit does. */
+  /**
+   * Returns a file edit that requires the local run to restart, or null if there is none. If the
+   * last start failed, any edit causes a restart, because it may have fixed the mistake.
+   */
   Edit next(boolean isRunning) {
     Edit edit = null;
     List<Change> polled = changes.poll();

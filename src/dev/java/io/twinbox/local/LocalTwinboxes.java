@@ -23,13 +23,15 @@ final class LocalTwinboxes {
       Map.ofEntries(
           Map.entry("twinbox.produce.interval", "1s"),
           Map.entry("twinbox.reload", "true"),
-          // The startup SQL check protects a rolling update, so a local run skips it.
+          // Do not check the handler's SQL at startup. That check keeps a broken pod from replacing
+          // a working one, which cannot happen in a local run.
           Map.entry("twinbox.consume.check-statements", "false"),
           Map.entry("twinbox.operate.login-required", "false"),
           Map.entry("twinbox.operate.show-payloads", "true"),
           Map.entry("management.endpoint.health.show-details", "always"),
           Map.entry("server.address", "127.0.0.1"),
-          // Silence libraries by package, as a handler's `log` steps can use any logger name.
+          // Silence the libraries' packages and not the root logger. A handler's `log` steps must
+          // stay visible, and they can use any logger name.
           Map.entry("logging.level.com", "ERROR"),
           Map.entry("logging.level.io", "ERROR"),
           Map.entry("logging.level.org", "ERROR"),
@@ -49,7 +51,10 @@ final class LocalTwinboxes {
     this.arguments = arguments;
   }
 
-  /** Loads a topic or consumer folder, and returns the route sets that will run for it. */
+  /**
+   * Loads a topic or consumer folder. Returns the parts of Twinbox that will run for it, such as
+   * dispatch and consume.
+   */
   List<String> load(Folder folder, List<Folder> project, Twinboxes twinboxes) {
     List<String> routes = routes(folder, project);
     if (routes.isEmpty()) {

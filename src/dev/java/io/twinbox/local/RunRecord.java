@@ -113,7 +113,10 @@ public final class RunRecord implements AutoCloseable {
     }
   }
 
-  /** Returns whether this run may try the default ports. Only one run may, to avoid a race. */
+  /**
+   * Returns whether this local run may try to listen on the default ports. If several local runs
+   * are active, only one of them may, so that they do not race for the same ports.
+   */
   boolean isFirst() {
     return isFirst;
   }

@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
  */
 final class Watchdog {
 
-  /** The cleanup script. If ps is missing, PostgreSQL stops within a minute of losing its files. */
+  /**
+   * The shell script that stops each PostgreSQL server and deletes its data folder. Without the
+   * program {@code ps}, it only deletes the folder. PostgreSQL then stops itself within a minute.
+   */
   private static final String CLEAN_UP =
       """
       folders=$(cat)

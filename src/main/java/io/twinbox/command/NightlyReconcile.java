@@ -53,7 +53,8 @@ public final class NightlyReconcile {
         log.info("The nightly reconcile of {} found nothing to repair.", consumer);
       }
     } catch (RuntimeException e) {
-      // BigQuery bills each run, so only an outage is rethrown to cause another attempt.
+      // Rethrowing makes reconcile run again, and BigQuery bills every run. So rethrow only
+      // temporary errors, such as an outage, and just log the others.
       if (SqlState.isTransient(e) || e instanceof UnreachableException) {
         throw e;
       }

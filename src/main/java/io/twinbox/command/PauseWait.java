@@ -27,7 +27,8 @@ final class PauseWait {
   /** Polls the list of pauses until the paused work has stopped, or the timeout has passed. */
   void await(Supplier<List<Map<String, Object>>> pauses, int seconds) throws InterruptedException {
     Instant end = Instant.now().plusSeconds(seconds);
-    // Begin with a fresh read: the row from before the pause's commit may lack a new process.
+    // Read the pause's status again before the first check. The earlier status was read before the
+    // pause was committed, so it may miss a process that started in between.
     for (read(pauses); pause.get(RUNNING) != null && Instant.now().isBefore(end); read(pauses)) {
       wasSilent = pause.get("not_responding") instanceof Long processes && processes > 0;
       if (!lastReport.equals(pause.get(RUNNING))) {

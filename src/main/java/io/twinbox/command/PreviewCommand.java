@@ -178,8 +178,9 @@ final class PreviewCommand implements Callable<Integer> {
   }
 
   /**
-   * Throws if produce would refuse to start because a name in its settings has changed. Call this
-   * after printing the row counts, which show whether the new name is safe to accept.
+   * Throws if the command {@code produce} would refuse to start because a name, such as the topic's
+   * or the source's, has changed. Call this after printing the preview's row counts, because the
+   * user needs them to decide whether the new name is safe.
    */
   private void requireAcceptedNames(JdbcClient jdbc) {
     List<Finding> refusals =

@@ -31,7 +31,8 @@ import org.springframework.util.StringUtils;
 record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void print(ReconciledFolder folder) {
-    // Omit the advice for "published" events: each consumer's own report shows what became of them.
+    // Print no next step for events that were traced only as far as "published". The report for
+    // each consumer shows whether they were applied.
     printStates(
         folder.states.stream()
             .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)
@@ -118,7 +119,8 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
     for (Amount amount : amounts) {
       Map<String, Object> row = new LinkedHashMap<>();
       amount.group().forEach((name, value) -> row.put(name, Objects.toString(value, "(null)")));
-      // These headings are capitalised, so they cannot clash with the lower-case grouping columns.
+      // Capitalise these headings, so that they cannot clash with the names of the query's GROUP BY
+      // columns above, which are in lower case.
       row.put("Column", amount.column());
       row.put(amount.side(), number(amount.bigQuery()));
       row.put("PostgreSQL", number(amount.postgres()));

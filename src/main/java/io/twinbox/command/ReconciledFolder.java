@@ -40,7 +40,10 @@ final class ReconciledFolder implements AutoCloseable {
   /** The error that prevented reconciling the folder, or null. */
   String error;
 
-  /** Whether events exist, but the query or the outbox returned no rows to compare them with. */
+  /**
+   * True if events exist but could not be checked, because their source seems empty. Either
+   * query.sql returned no rows, or the outbox has no events of the topic.
+   */
   boolean readNothing;
 
   private final String program;
@@ -50,14 +53,18 @@ final class ReconciledFolder implements AutoCloseable {
   private Settlement settled;
   private String topic;
 
-  /** The time of the earliest known source row whose event may still be applied. */
+  /**
+   * The time of the oldest source row whose event has not been applied yet, but still could be. The
+   * ledger's amounts from this time on may still change.
+   */
   private Instant openSince = Instant.MIN;
 
   /**
    * Prepares to reconcile a folder.
    *
    * @param program the prefix of the repair commands in the report, such as "twinbox"
-   * @param mayLackOutbox whether to assume another database if this outbox lacks the topic
+   * @param mayLackOutbox whether the topic's outbox may be in another database. If so, events are
+   *     not traced when this database has none of the topic
    */
   ReconciledFolder(Path dir, String program, boolean mayLackOutbox, Consumer<String> progress) {
     this.mayLackOutbox = mayLackOutbox;
@@ -70,9 +77,10 @@ final class ReconciledFolder implements AutoCloseable {
    * Traces events from their source to the inbox, and compares amounts. If tracing fails, the
    * amounts are still compared before the error is thrown.
    *
-   * @param from the start, or null for the previous billing period plus older unresolved ranges
-   * @param until the end, or null for now. With null, amounts are compared only as far as they are
-   *     final
+   * @param from the start of the time range. Null means the start of the previous billing period,
+   *     or earlier if older amounts differed or were never compared
+   * @param until the end of the time range. If null, events are traced until now, and amounts are
+   *     compared up to the time before which all events have been processed
    */
   void reconcile(Environment settings, Instant from, Instant until, int limit, boolean scheduled)
       throws SQLException, IOException, InterruptedException {
@@ -170,7 +178,10 @@ final class ReconciledFolder implements AutoCloseable {
     }
   }
 
-  /** Returns why correcting the ledger by the differences could book an amount twice, or null. */
+  /**
+   * Returns why it is unsafe to correct the ledger with the reported differences, or null if it is
+   * safe. For example, a missing event may still be applied, which would book its amount twice.
+   */
   String whyUnsafe(Balance balance, List<ReconciledFolder> all, List<String> ignoredTopics) {
     if (balance.result() != Balance.Result.DIFFERENT || balance.reason() != null) {
       return balance.result() == Balance.Result.BALANCED ? null : balance.reason();
@@ -210,7 +221,10 @@ final class ReconciledFolder implements AutoCloseable {
     return states.stream().filter(State::pending).mapToLong(State::events).sum();
   }
 
-  /** Whether the folder had nothing to compare, and no error or misnamed file is the cause. */
+  /**
+   * Returns whether the folder had no events or amounts to compare. Returns false if an error or a
+   * misnamed SQL file may have prevented the comparison.
+   */
   boolean isEmpty() {
     return error == null
         && states.isEmpty()

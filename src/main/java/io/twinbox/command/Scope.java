@@ -32,7 +32,10 @@ final class Scope {
   private static final Set<String> FOR_EACH_TOPIC =
       Set.of("overview", "per-minute", "produce-rejects", "produce-runs");
 
-  /** The number of matching event keys at which the SQL of {@code search} may stop counting. */
+  /**
+   * The command {@code search} may stop counting after this many matching event keys. So a total of
+   * this size or more may be too low.
+   */
   private static final int MANY_KEYS = 1000;
 
   private final SqlFile file;
@@ -60,8 +63,9 @@ final class Scope {
     if (!isForEachTopic()) {
       return look.with(settings);
     }
-    // Consumers of external publishers are recorded with an empty topic. A query for that topic
-    // returns all consumers again, so it runs last and its repeated rows are dropped.
+    // Put the empty topic name last. It is recorded for consumers whose messages are not published
+    // by Twinbox. An empty name selects all consumers, so the rows that earlier topics have already
+    // returned are dropped below.
     List<String> topics =
         RecordedName.in(databases).stream()
             .map(RecordedName::topic)

@@ -51,7 +51,10 @@ final class SelectedRun {
     return command.userObject() instanceof OperationCommand || Selector.appliesTo(command.name());
   }
 
-  /** Retries an unknown command, which the selected folder or a subfolder may define. */
+  /**
+   * Handles an "unknown command" error by trying the command line again with a folder's settings.
+   * The command may be a user-defined one from the selected folder or from a subfolder.
+   */
   OptionalInt retry(ParameterException mistake) {
     if (!mistake.getCommandLine().equals(line)
         || line.getParseResult().unmatched().isEmpty()

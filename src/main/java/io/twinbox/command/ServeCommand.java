@@ -85,7 +85,8 @@ final class ServeCommand implements Callable<Integer> {
           "There is no topic in %s. Pass the project's folder, which contains the folder topics."
               .formatted(project));
     }
-    // Reject a subfolder: served alone, it could use wrong settings or another consumer's secret.
+    // Require the whole project, and not one of its subfolders. Without the rest of the project, a
+    // folder could get the wrong settings, or a secret that is meant for another consumer.
     Path whole = Folders.project(project).orElse(project);
     if (Folders.absolute(project).startsWith(whole.resolve("topics"))) {
       throw new IllegalArgumentException(
@@ -94,7 +95,10 @@ final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  /** Finds, without a database, mistakes that would show only once a folder has work to do. */
+  /**
+   * Checks the folders' settings and files at startup, without a database. Otherwise a mistake
+   * might go unnoticed until a query runs or a message arrives.
+   */
   private List<Finding> mistakes(List<ConfigurableEnvironment> folders) {
     List<Path> dirs = Folders.in(List.of(project));
     List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));

@@ -49,7 +49,10 @@ public final class Edition {
     return ((ConfigurableEnvironment) settings).getPropertySources().contains(OWN_VARIABLES);
   }
 
-  /** Returns whether an edition's rules apply. Edition 0.9 in a file cannot be overridden. */
+  /**
+   * Returns whether the stricter rules of the given edition apply. If a properties file sets
+   * twinbox.edition=0.9, an environment variable cannot lower it.
+   */
   public static boolean includes(Environment settings, String edition) {
     return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))
         || TopicSettings.inFiles(settings, SETTING).equals(Optional.of(V0_9));

@@ -24,7 +24,10 @@ final class HiddenCharacterCheck {
   private static final Set<String> NAME_SETTINGS =
       Set.of("topic.name", "subscription.name", "twinbox.source", "twinbox.consumer");
 
-  /** Free-text settings to check besides the names. Numbers and durations fail when parsed. */
+  /**
+   * The text settings that are checked in addition to {@link #NAME_SETTINGS}. Numbers and durations
+   * need no check, because a hidden character makes their parsing fail.
+   */
   private static final Set<String> TEXT_SETTINGS =
       Set.of(
           "google.cloud.project",
@@ -41,7 +44,10 @@ final class HiddenCharacterCheck {
     return Stream.of(NAME_SETTINGS, TEXT_SETTINGS).flatMap(Set::stream).collect(Collectors.toSet());
   }
 
-  /** Checks a value for hidden characters, given as written in topic.properties, with escapes. */
+  /**
+   * Checks a value in topic.properties for hidden characters. {@code written} is the raw text from
+   * the file, with its backslash escapes still in place.
+   */
   static Optional<Finding> check(String file, int line, String name, String written) {
     String visible = written.replaceAll("\\\\([utnrf]|\\W)", "x");
     String problem =
@@ -49,7 +55,8 @@ final class HiddenCharacterCheck {
     if (problem == null || !names().contains(name)) {
       return Optional.empty();
     }
-    // Older versions read the file as Latin-1, so decode it that way to get the stored name.
+    // Older Twinbox versions read topic.properties as Latin-1. Decode the value as they did, to get
+    // the name under which they may have stored events.
     String old =
         unescape(new String(written.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     String correct = setting(name, clean(unescape(written)));

@@ -17,7 +17,10 @@ public final class PropertiesFileCheck {
 
   public static final String FILE = "topic.properties";
 
-  /** A setting with its raw value. An empty name stands for the document separator #---. */
+  /**
+   * An entry of the properties file, with its value as written. A line with Spring's document
+   * separator (#---) is represented as an entry with an empty name.
+   */
   private record Setting(int line, String name, String value) {}
 
   private static final Pattern SETTING =

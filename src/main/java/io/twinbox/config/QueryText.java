@@ -39,9 +39,9 @@ public final class QueryText {
   private final List<Replacement> replacements = new ArrayList<>();
 
   /**
-   * Reads the file and fills its placeholders, or throws if a value is missing or not an
-   * identifier. If the given settings belong to another folder, the settings of the file's folder
-   * are used.
+   * Reads an SQL file, and fills its placeholders from the settings of the file's own folder. Those
+   * settings are loaded here if {@code settings} belongs to another folder. Throws if a value is
+   * missing or is not an SQL identifier.
    */
   public QueryText(Path file, Environment settings) {
     this.file = file;

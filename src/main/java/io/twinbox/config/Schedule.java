@@ -28,7 +28,10 @@ public final class Schedule {
               .replace("VALUE", "(\\d\\d?|[A-Z]{3})")
               .replace("DAY", "([0-6]|[A-Z]{3})"));
 
-  /** Validation starts at a fixed date, so that a schedule cannot become invalid over time. */
+  /**
+   * A schedule is validated by checking its run times after this date. The date is fixed, so that a
+   * schedule that is valid today is still valid next year.
+   */
   private static final Instant CHECKED_FROM = Instant.parse("2027-01-01T00:00:00Z");
 
   /** How many daylight saving changes to check: two a year, over the 28-year calendar cycle. */
@@ -102,7 +105,10 @@ public final class Schedule {
     return text.equals("on-demand");
   }
 
-  /** Returns the cron expression. Even "on-demand" has one, for its suspended CronJob. */
+  /**
+   * Returns the cron expression. The schedule "on-demand" returns the default one, because
+   * Kubernetes requires an expression even for a suspended CronJob.
+   */
   public String cron() {
     return cron;
   }

@@ -33,8 +33,9 @@ public final class Secrets extends DefaultPropertiesParser {
   public record Value(String setting, String text, boolean isSecret) {}
 
   /**
-   * Marks a password in the options of an HTTP step. The option holds this prefix and the setting's
-   * name, and the HTTP client later replaces them with the password itself.
+   * The prefix of a reference to a password. The URI of an HTTP step contains
+   * "twinbox-setting-NAME" in place of the password, and the HTTP client later looks up the setting
+   * NAME.
    */
   public static final String STAND_IN = "twinbox-setting-";
 
@@ -50,7 +51,10 @@ public final class Secrets extends DefaultPropertiesParser {
       Pattern.compile(
           "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
-  /** Matches Twinbox's own settings. Some determine event ids, so they are never trimmed. */
+  /**
+   * Matches the names of Twinbox's own settings. A trailing line break is never removed from their
+   * values, because event ids are computed from some of them.
+   */
   private static final Pattern OWN_NAME =
       Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
 
@@ -157,7 +161,8 @@ public final class Secrets extends DefaultPropertiesParser {
     try {
       String masked = super.parseUri(text, lookup, defaults, optionals, nested);
       if (masked != null && masked.indexOf(BACKSLASH) >= 0) {
-        // Double the backslashes that Camel later drops: before two braces, and near the end.
+        // Camel later drops a backslash that precedes {{ or }}, or is one of the last two
+        // characters. Double those backslashes, so that the secret stays intact.
         masked =
             masked
                 .replaceAll("%c(?=[{%c]{2}|[}%c]{2})".formatted(BACKSLASH, OPEN, CLOSE), "$0$0")
@@ -186,11 +191,16 @@ public final class Secrets extends DefaultPropertiesParser {
     }
   }
 
-  /** Looks up {@code name} while resolving {@code setting}, and masks a potential secret. */
+  /**
+   * Returns the value of {@code name}, which is {@code setting} itself or a placeholder in its
+   * value. If the value may be a secret, its braces and backslashes are hidden from the placeholder
+   * parser.
+   */
   private String find(String setting, String name) {
     Object value = null;
-    // Find out whether the value comes from a properties file. The first match does not tell,
-    // because Spring Boot's first property source may be a view of all other sources.
+    // A value from a properties file is not treated as a secret. To find out where the value comes
+    // from, look beyond the first property source that has it: Spring Boot's first source may be
+    // just a combined view of all the others.
     for (PropertySource<?> source : settings.getPropertySources()) {
       Object own = source.getProperty(name);
       value = value == null ? own : value;
@@ -210,7 +220,11 @@ public final class Secrets extends DefaultPropertiesParser {
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);
   }
 
-  /** Returns whether the value has placeholders, all of which look like names of settings. */
+  /**
+   * Returns whether the value refers to other settings, rather than being a secret that happens to
+   * contain braces. That is assumed if it has placeholders, and each holds a plausible setting
+   * name.
+   */
   private boolean refersToSettings(String value) {
     List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
     return !names.isEmpty()

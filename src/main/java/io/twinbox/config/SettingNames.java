@@ -77,7 +77,10 @@ public final class SettingNames {
             "Did you mean %s?".formatted(file.isEmpty() ? variable(nearest) : nearest)));
   }
 
-  /** Returns whether a variable resembles a setting, unlike a CI job's TWINBOX_VERSION. */
+  /**
+   * Returns whether an environment variable looks like a misspelled or removed setting. An
+   * unrelated variable, such as TWINBOX_VERSION in a CI job, does not.
+   */
   static boolean isNearSetting(String variable) {
     String letters = letters(variable);
     String nearest = nearest(letters);

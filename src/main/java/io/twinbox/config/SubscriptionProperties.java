@@ -5,7 +5,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.validation.annotation.Validated;
 
-/** The subscription's retention, which is a setting because a subscriber cannot query it. */
+/**
+ * How long the Pub/Sub subscription keeps messages. The user has to configure this, because a
+ * subscriber cannot read it from Pub/Sub.
+ */
 @Validated
 @ConfigurationProperties("twinbox.subscription")
 public record SubscriptionProperties(@Pattern(regexp = DAYS, message = RULE) String retention) {

@@ -22,7 +22,10 @@ public final class TopicSettings {
 
   private TopicSettings() {}
 
-  /** Loads the settings that a process would have in a folder, overridden by {@code others}. */
+  /**
+   * Loads the settings of a topic's or consumer's folder, as Twinbox does at startup. The entries
+   * of {@code others} take precedence.
+   */
   public static ConfigurableEnvironment read(Path topicDir, Map<String, Object> others) {
     StandardEnvironment environment = new StandardEnvironment();
     environment.getPropertySources().addFirst(new MapPropertySource("others", others));
@@ -80,7 +83,10 @@ public final class TopicSettings {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
   }
 
-  /** Returns the name under which `reconcile` stores results: the consumer, or TOPIC/SOURCE. */
+  /**
+   * Returns the name under which the command {@code reconcile} stores this folder's results. It is
+   * the consumer's name, or TOPIC/SOURCE for a folder that has a query and no consumer.
+   */
   public static String reconciledAs(Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
     return consumer.isEmpty() && Folders.hasQuery(folder(settings))

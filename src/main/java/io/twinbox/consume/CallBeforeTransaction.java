@@ -18,7 +18,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Calls the external service, as a step of the route {@code attempt}, if the consumer has one. */
+/**
+ * Makes the consumer's call to an external service, if it has such a call. This is a step of the
+ * built-in route {@code attempt}, and runs before the message's transaction begins.
+ */
 @Component
 @ConditionalOnRouteSet("consume")
 class CallBeforeTransaction implements Predicate, Processor {
@@ -59,7 +62,8 @@ class CallBeforeTransaction implements Predicate, Processor {
 
   @Override
   public void process(Exchange exchange) {
-    // Refuse to call in a transaction: a rollback would erase the record that prevents a repeat.
+    // Each call to the external service is recorded in the database, so that it is not made twice.
+    // A rollback would erase that record, so refuse to make the call inside a transaction.
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       throw Delivery.mishandled();
     }

@@ -43,7 +43,10 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private final String recordSuffix = SqlResources.read("sql/consume/record-suffix.sql");
   private final JdbcTemplate jdbc;
 
-  /** This bean is fetched lazily. Injecting it would create Camel without this route policy. */
+  /**
+   * This bean is fetched lazily, because it depends on Camel. Injecting it directly would create
+   * the Camel context before this class could be registered as a route policy.
+   */
   private final ObjectProvider<IdempotentCaller> calls;
 
   private final SettingsVersion settings;

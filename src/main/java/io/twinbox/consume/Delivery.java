@@ -14,7 +14,10 @@ import org.apache.camel.Exchange;
 import org.apache.camel.SafeCopyProperty;
 import org.apache.camel.component.google.pubsub.GooglePubsubConstants;
 
-/** One attempt's state for a message that is fresh from Pub/Sub or was stored in the database. */
+/**
+ * The state of one attempt to apply a message. The message comes either directly from Pub/Sub or
+ * from the table of stored messages.
+ */
 final class Delivery implements SafeCopyProperty {
 
   /** Where a message comes from: the subscription, or the table of stored messages. */
@@ -24,8 +27,9 @@ final class Delivery implements SafeCopyProperty {
     void attempt(Delivery delivery);
 
     /**
-     * Returns false once the source stops. Fresh messages that have not started are then nacked,
-     * and a failure to store a message is no longer retried.
+     * Returns false once this source of messages is stopping. Messages from Pub/Sub that still wait
+     * for a worker are then nacked. If saving a message in the database fails, that is no longer
+     * retried.
      */
     boolean isOpen();
 
@@ -34,7 +38,10 @@ final class Delivery implements SafeCopyProperty {
       return false;
     }
 
-    /** Whether this transaction may also claim the next stored message with its ordering key. */
+    /**
+     * Whether the transaction that applies this message may also claim the next stored message that
+     * has the same ordering key.
+     */
     default boolean mayTakeNext() {
       return false;
     }
@@ -68,7 +75,10 @@ final class Delivery implements SafeCopyProperty {
   /** The permit to call the external service, which is acquired before the attempt. */
   Permit permit;
 
-  /** Stays true after a failed call, so the handler cannot run even if a route hides the error. */
+  /**
+   * True while the call to the external service is running, and after it has failed. This keeps the
+   * handler from running even if a route swallows the call's exception.
+   */
   boolean callUnfinished;
 
   private long memory;
@@ -94,7 +104,8 @@ final class Delivery implements SafeCopyProperty {
   void fill(Exchange exchange) {
     Messages.copy(message, exchange.getMessage());
     if (!keepsOrder) {
-      // Remove the ordering key, which the handler would not get on a retry either.
+      // This consumer ignores ordering, so a retried message has no ordering key. Remove the header
+      // on the first attempt too, so that the handler sees the same on every attempt.
       exchange.getMessage().removeHeader(GooglePubsubConstants.ORDERING_KEY);
     }
     // Use a safe-copy property, which a handler's removeProperties step cannot remove.
@@ -106,8 +117,9 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * Returns the ordering key whose stored messages must be applied before this message, or null. A
-   * stored message waits for none, because it is claimed only when it is first in its order.
+   * Returns this message's ordering key if it must wait for any stored messages with that key, or
+   * else null. A message that is itself stored need not wait, because it is only picked up once no
+   * earlier one is left.
    */
   String waitsFor() {
     return isStored() || !keepsOrder ? null : Messages.orderingKey(message);
@@ -121,8 +133,9 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * Returns the error for built-in routes that were edited unsafely. The message is not retried,
-   * because a retry skips the route {@code consume}, and so any filter that a user has added there.
+   * Returns the error for a message that was not applied exactly once because a user has edited the
+   * built-in routes. The message is not retried: retries bypass the route {@code consume}, so they
+   * would also bypass any filter that the user has added there.
    */
   static RetryException mishandled() {
     return new RetryException(
@@ -144,7 +157,9 @@ final class Delivery implements SafeCopyProperty {
     return memory;
   }
 
-  /** Makes the next attempt use its own transaction, after a shared transaction has failed. */
+  /**
+   * Makes this message's next attempt run in a transaction of its own, after its batch has failed.
+   */
   void stopSharing() {
     mayShare = false;
   }
@@ -171,7 +186,10 @@ final class Delivery implements SafeCopyProperty {
     return postponed && waitsFor() != null;
   }
 
-  /** Marks the message to be stored unattempted, behind an earlier one with its ordering key. */
+  /**
+   * Marks the message to be stored without running the handler, because an earlier message with the
+   * same ordering key has not been applied yet.
+   */
   void holdBack() {
     heldBack = true;
   }

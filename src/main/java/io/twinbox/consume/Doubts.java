@@ -19,9 +19,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Prevents a message from repeating work whose record a database restore has erased. A message that
- * may be affected is stored before its first attempt. The SQL function {@code inbox_doubt_since}
- * then decides whether it is in doubt.
+ * Keeps calls and follow-up events from being repeated after a database restore, which erases the
+ * record of recent work. A message that may have been processed before the restore is stored
+ * instead of applied. The SQL function {@code inbox_doubt_since} then decides whether it is in
+ * doubt, and so needs an operator.
  */
 @Component
 @ConditionalOnRouteSet("consume")
@@ -47,8 +48,11 @@ class Doubts {
   }
 
   /**
-   * Throws if the database is on hold, or was put on hold since a stored message was claimed.
-   * Outside a transaction this can miss a restore, which is detected when a connection is opened.
+   * Throws if the database is on hold after a restore. Also throws for a stored message that was
+   * read before the latest hold began.
+   *
+   * <p>A restore is detected when a connection is opened. So this check is only reliable inside a
+   * transaction, which already has its connection.
    */
   void requireNoHold(Delivery delivery) {
     if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {
@@ -66,8 +70,9 @@ class Doubts {
   }
 
   /**
-   * Marks the call as in doubt if a restore requires that. This is checked again before each call,
-   * because the message may have been stored before its consumer was known to make calls.
+   * Marks the message's call as in doubt if a database restore may have erased the record of it.
+   * Checking only when a message is stored is not enough: at that time, Twinbox may not have known
+   * that the consumer calls an external service.
    */
   void beforeCall(Delivery delivery) {
     admit(delivery);

@@ -36,8 +36,8 @@ class LockWaits {
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
   /**
-   * Shared transactions give up sooner, because they deadlock if they change the same rows in a
-   * different order.
+   * The lock wait limit for a transaction that applies a batch of messages. It is shorter, because
+   * two batches deadlock if they change the same rows in a different order.
    */
   private static final Duration MAX_BATCH_WAIT = Duration.ofMillis(100);
 
@@ -72,7 +72,8 @@ class LockWaits {
   }
 
   /**
-   * Returns the limit on concurrent transactions, which leaves a connection for cancelling them.
+   * Returns how many transactions may run at once. The limit keeps one pool connection free, which
+   * is needed to cancel statements that wait for a lock.
    */
   int maxTransactions() {
     return maxTransactions;
@@ -127,7 +128,8 @@ class LockWaits {
     if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.maxWait.toNanos())) {
       return;
     }
-    // Delay the next check, unless this check finds a statement that is waiting for a lock.
+    // Look for lock waits less often while there are none. This delay is undone below if a
+    // statement is waiting.
     nextCheck = now + MAX_BATCH_WAIT.toNanos();
     try {
       List<Boolean> waiting =

@@ -37,7 +37,10 @@ public class MessageKey implements Expression {
   private final List<String> parts;
   private final List<String> fields;
 
-  /** The name of the attribute that holds the whole message key, or null for any other key. */
+  /**
+   * The name of the attribute that holds the message key. It is null if the key has several parts,
+   * or does not come from an attribute.
+   */
   private final String attribute;
 
   public MessageKey(KeyProperties properties) {
@@ -81,7 +84,10 @@ public class MessageKey implements Expression {
         : Hashing.sha256().hashString(list, UTF_8).toString();
   }
 
-  /** Copies the stored key into the key attribute, so a handler sees a key set by an operator. */
+  /**
+   * Writes the given message key into the attribute that normally carries it. This lets the handler
+   * see a key that an operator has assigned to a stored message.
+   */
   public PubsubMessage withKey(PubsubMessage message, String key) {
     return attribute == null || key == null
         ? message

@@ -20,8 +20,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Estimates how much heap a message needs, and keeps a huge message from crashing every process.
- * Such a message is stored and marked as dead before its attempt, so a crash is not repeated.
+ * Estimates how much heap a message needs, and keeps a huge message from crashing one process after
+ * another. Such a message is saved as a dead letter before its handler runs. If the process then
+ * runs out of memory, no other process retries the message.
  */
 @Component
 @ConditionalOnRouteSet("consume")

@@ -26,12 +26,16 @@ import java.util.stream.Stream;
  * ordering key is alone in its queue. A queue is either ready or assigned to one worker, so its
  * messages stay in order, and a slow message delays no other ordering key.
  *
- * <p>Stored messages and a few draining queues go first. The other ready queues are served
- * round-robin. See "How a message gets a thread" in docs/architecture.md.
+ * <p>Ready queues are served round-robin, with two exceptions. Messages that were stored in the
+ * database go first. So do a few queues that keep priority until they are empty (see {@link
+ * #draining}). See "How a message gets a thread" in docs/architecture.md.
  */
 final class MessageScheduler {
 
-  /** The messages at the head of a queue that one worker has, until {@link #release} is called. */
+  /**
+   * The messages that a worker is processing. They stay at the head of their queue until {@link
+   * #release} is called.
+   */
   record Assignment(KeyQueue queue, List<Delivery> messages) {}
 
   record KeyQueue(String key, Deque<Delivery> messages) {
@@ -40,7 +44,10 @@ final class MessageScheduler {
     }
   }
 
-  /** The limit for messages that wait in memory behind a stored one, or are stored in one batch. */
+  /**
+   * How many messages may wait in memory while a stored message with their ordering key is applied.
+   * It also limits how many waiting messages are saved to the database in one batch.
+   */
   private static final int MAX_HELD_BACK = 100;
 
   private final Map<String, KeyQueue> byKey = new HashMap<>();
@@ -50,8 +57,9 @@ final class MessageScheduler {
   private final Object idleWorkers = new Object();
 
   /**
-   * The ordering keys whose queues have priority until they are empty. Pub/Sub can move an ordering
-   * key to a new pod only while this pod holds none of that key's messages.
+   * The ordering keys whose queues have priority until they are empty. Emptying queues lets new
+   * pods take over work: Pub/Sub moves an ordering key to another pod only while this pod holds
+   * none of its messages.
    */
   private final Set<String> draining = new HashSet<>();
 
@@ -90,12 +98,14 @@ final class MessageScheduler {
     } else if (!delivery.isStored()) {
       queue.messages.addLast(delivery);
     } else if (queue.head().isStored() && queue.messages.size() <= MAX_HELD_BACK) {
-      // The stored message at the head has just committed, and has claimed this successor. Put the
-      // successor ahead of the fresh messages. release() is about to remove the old head.
+      // The queue's head is a stored message that has just been applied, and release() is about to
+      // remove it. `delivery` is the next stored message with that ordering key, so it must run
+      // before the queued messages from Pub/Sub.
       queue.messages.addFirst(delivery);
     } else {
-      // Give the stored message a second queue. SQL keeps the order: it holds back the fresh
-      // messages of the first queue, which are then stored instead of piling up in memory.
+      // This ordering key's queue is busy, so give the stored message a separate queue. The order
+      // is still safe: the database does not let the key's messages from Pub/Sub overtake a stored
+      // one. They are stored too, instead of piling up in memory.
       makeReady(new KeyQueue(null, new ArrayDeque<>(List.of(delivery))));
     }
   }
@@ -116,7 +126,10 @@ final class MessageScheduler {
     notifyAll();
   }
 
-  /** Nacks the waiting messages of a stopped subscription. Assigned queues follow on release. */
+  /**
+   * Nacks the queued messages of a subscription that has stopped. If a worker is busy with a queue,
+   * that queue's messages are nacked later, in {@link #release}.
+   */
   synchronized void giveBack() {
     List<KeyQueue> queues = List.copyOf(ready);
     ready.clear();
@@ -124,8 +137,9 @@ final class MessageScheduler {
   }
 
   /**
-   * Waits for a message that may begin, and adds others that can share its transaction. The worker
-   * must call {@link Pause#end} when it has finished, so that a pause can be confirmed.
+   * Waits for the next message to process, and returns it with any others that can share its
+   * transaction. The worker must call {@link Pause#end} afterwards, because an operator's pause
+   * waits for all running work to end.
    */
   List<Assignment> take(int limit) throws InterruptedException {
     synchronized (idleWorkers) {
@@ -154,7 +168,13 @@ final class MessageScheduler {
         : List.of(new Assignment(queue, List.of(first)));
   }
 
-  /** Removes the next queue that has memory and a permit, or returns null. A stored message begins even during a pause, because claiming it may already have used up one of its attempts. */
+  /**
+   * Takes the next ready queue whose first message can start, or returns null. To start, a message
+   * needs enough free heap and a permit from the {@link CallThrottle}.
+   *
+   * <p>A stored message starts even while the consumer is paused, because claiming it from the
+   * database may already have used up one of its attempts.
+   */
   private KeyQueue removeNext() {
     boolean paused = !pause.tryBegin();
     KeyQueue next =
@@ -172,7 +192,11 @@ final class MessageScheduler {
     return null;
   }
 
-  /** Returns the ready queues in order, or in reverse if the newest should probe an outage. */
+  /**
+   * Returns the ready queues in the order in which to try them. During an outage of the external
+   * service, the order is sometimes reversed, so that the newest message tests whether the service
+   * is back.
+   */
   private Iterator<KeyQueue> byPriority() {
     return throttle.newestIsNext() && !ready.isEmpty() && !ready.element().head().isStored()
         ? ready.descendingIterator()
@@ -209,7 +233,9 @@ final class MessageScheduler {
   }
 
   /**
-   * Acquires a permit, unless the message is stored and has one, or is held back and needs none.
+   * Tries to get a call permit for the queue's first message, and returns whether the message may
+   * start. A stored message already has a permit. A held-back message needs none, because it will
+   * only be stored.
    */
   private boolean acquirePermit(KeyQueue queue) {
     Delivery first = queue.head();
@@ -221,7 +247,13 @@ final class MessageScheduler {
     return first.permit != null;
   }
 
-  /** Waits for permits for stored messages, which meanwhile get every second permit. Permits are acquired before the messages are claimed, because a claim expires after a minute or two. */
+  /**
+   * Waits until the {@link CallThrottle} grants permits for stored messages. During the wait,
+   * messages from Pub/Sub get only every second permit.
+   *
+   * <p>Call this before claiming the messages in the database. A claim lasts only a minute or two,
+   * so it could expire during a wait for permits.
+   */
   synchronized List<Permit> awaitPermitsForStored(int limit, Duration timeout)
       throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
@@ -247,7 +279,10 @@ final class MessageScheduler {
     return Longs.constrainToRange(nanos, 2_000_000, 50_000_000);
   }
 
-  /** Returns a permit for each stored message that may be claimed now. */
+  /**
+   * Returns the call permits that are available for stored messages, without waiting. The caller
+   * may claim one stored message for each permit.
+   */
   synchronized List<Permit> permitsForStored(int limit) {
     boolean storedMayGo =
         throttle.storedAreNext() || ready.isEmpty() || ready.getLast().head().isStored();

@@ -46,7 +46,10 @@ class SharedTransaction {
     return size;
   }
 
-  /** Applies the messages that are not held back, and returns them. Returns none on a failure. */
+  /**
+   * Applies the messages in one transaction, skipping those that must wait for an earlier message.
+   * Returns the applied messages, or an empty set if the transaction fails.
+   */
   Set<Delivery> apply(List<Delivery> messages) {
     long start = System.nanoTime();
     try {

@@ -34,14 +34,14 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet("consume")
 public class StoredMessages implements PollingConsumerPollStrategy {
 
-  /** The attribute in which 0.3.0 stores the response of a call. */
+  /** The message attribute in which Twinbox 0.3.0 saved the external service's response. */
   static final String RESPONSE = "CamelTwinboxAnswer";
 
   private static final Duration MAX_PERMIT_WAIT = Duration.ofMillis(250);
 
   /**
-   * The time for which stored messages with one ordering key are applied back to back. After it,
-   * the poller chooses again, so that other ordering keys do not starve.
+   * How long the stored messages of one ordering key may be applied back to back. They then wait
+   * for the next poll of the database, so that other ordering keys get a turn.
    */
   private static final Duration TIME_SLICE = Duration.ofMillis(250);
 
@@ -179,7 +179,10 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return delivery;
   }
 
-  /** The source of a stored message. If an attempt records no result, the message's claim expires. */
+  /**
+   * Runs the attempt for a message that was claimed from the table of stored messages. If the
+   * attempt records no result, the claim expires, and the message can be picked up again.
+   */
   private final class StoredSource implements Delivery.Source {
 
     private final Map<String, Object> row;
@@ -253,7 +256,8 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   }
 
   /**
-   * Releases unused permits, which the throttle would otherwise count as calls with no response.
+   * Ends a poll for stored messages, and releases the call permits that it has not used. The
+   * throttle would otherwise treat each of them as a call that never got a response.
    */
   private void endPoll() {
     release(permits);

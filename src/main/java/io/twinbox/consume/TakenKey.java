@@ -8,8 +8,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Tracks a message key during its transaction. However users edit the routes, a new key commits
- * only if the handler has succeeded exactly once, and the handler never runs for a duplicate.
+ * Tracks a message's inbox key during its transaction, to enforce two rules even if users edit the
+ * built-in routes. A new key is committed only if the handler has succeeded exactly once. The
+ * handler never runs for a key that was already in the inbox.
  */
 final class TakenKey implements TransactionSynchronization {
 
@@ -28,7 +29,10 @@ final class TakenKey implements TransactionSynchronization {
     this.delivery = delivery;
   }
 
-  /** Adds a message to the current transaction. Its key counts as new until the insert has run. */
+  /**
+   * Starts to track a message in the current transaction. Its key is assumed to be new until the
+   * insert into the inbox shows whether it is a duplicate.
+   */
   static TakenKey register(Delivery delivery) {
     TakenKey key = new TakenKey(delivery);
     TransactionSynchronizationManager.bindSynchronizedResource(delivery, key);

@@ -78,7 +78,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
         .setAttribute("messaging.destination.subscription.name", subscription)
         .setAttribute("messaging.message.id", delivery.message.getMessageId())
         .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
-        // This outcome is overwritten if the handler runs or the attempt fails.
+        // Assume a duplicate. The outcome is overwritten if the handler runs or the attempt fails.
         .setAttribute(OUTCOME, "duplicate")
         .startSpan();
   }

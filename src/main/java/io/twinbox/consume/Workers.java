@@ -45,7 +45,8 @@ class Workers implements DisposableBean {
     this.deadLetters = deadLetters;
     this.log = log;
     count = calls.hasRoute() ? MAX_CONCURRENT_CALLS : lockWaits.maxTransactions();
-    // With calls, no queue gets priority, because it could take all permits of a slow service.
+    // If the consumer calls an external service, give no ordering key priority. One key's messages
+    // could otherwise use up all the calls that a slow service allows.
     scheduler =
         new MessageScheduler(
             calls.throttle(),
@@ -68,7 +69,6 @@ class Workers implements DisposableBean {
     scheduler.add(delivery);
   }
 
-  /** Returns the scheduler, under the name that {@link SubscriptionConsumer} uses for it. */
   MessageScheduler lanes() {
     return scheduler;
   }
@@ -115,12 +115,14 @@ class Workers implements DisposableBean {
         throw Delivery.mishandled();
       }
     } catch (RuntimeException | Error e) {
-      // Store the message here if the route has failed to. A user's edit can cause that, and so can
-      // state that the handler has left in its exchange.
+      // Normally the built-in route stores a failed message. Do it here if that route has failed
+      // too, for example because a user has edited it, or the handler has left bad state in the
+      // exchange.
       deadLetters.store(delivery, null, e);
     } finally {
-      // Without calls, permits only make messages from Pub/Sub alternate with stored messages.
-      // Releasing the permit would undo that alternation.
+      // Release the permit only if the consumer calls an external service. Other consumers use
+      // permits just to let stored messages and messages from Pub/Sub take turns, and a released
+      // permit would not count as a turn.
       if (calls.hasRoute()) {
         delivery.permit.release();
       }

@@ -17,8 +17,9 @@ public final class Hold {
   /**
    * A snapshot of whether work is suspended (on hold) after a database restore.
    *
-   * @param holdsFound how many holds {@link RestoreCheck} had detected on reconnects by that time
-   * @param holdsRead how many holds the periodic refresh has seen begin
+   * @param holdsFound how often a new connection had found the database on hold, as counted by
+   *     {@link RestoreCheck}
+   * @param holdsRead how often {@link Hold#refresh} had seen the database go on hold
    */
   private record State(boolean isHeld, Instant doubtUntil, int holdsFound, int holdsRead) {}
 
@@ -47,11 +48,12 @@ public final class Hold {
   }
 
   /**
-   * Checks for a restore, writes the process's heartbeat, and reads whether the database is on
-   * hold. This order ensures that a process whose heartbeat is newer than a hold knows about the
-   * hold.
+   * Checks for a restore, writes this process's heartbeat, and then reads whether the database is
+   * on hold. The order matters: if a process writes a heartbeat after a hold has begun, it is sure
+   * to notice that hold.
    *
-   * @param report writes the heartbeat with the given number, which is null if holds are ignored
+   * @param report writes the heartbeat. It receives the heartbeat's sequence number, or null if
+   *     this process ignores holds
    */
   void refresh(UUID process, Consumer<Long> report) {
     State before = state;
@@ -83,7 +85,8 @@ public final class Hold {
           .params(instance, process)
           .query()
           .singleRow();
-      // Report the server's name only once: during a rollout, pods may use different names for it.
+      // A changed database server name counts as a sign of a restore. Pass the name only on the
+      // first check, because old and new pods may use different names during a rollout.
       instance = "";
     } catch (DataAccessException e) {
       if (!SqlState.isSerializationFailure(e)) {

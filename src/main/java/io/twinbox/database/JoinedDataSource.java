@@ -98,8 +98,9 @@ public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
   }
 
   /**
-   * A read-only connection for use outside a handler. It rolls back only to a savepoint, because in
-   * a user's test, all code shares one connection.
+   * A read-only connection for use outside a handler. In a user's YAML test, all code shares one
+   * connection, so a full rollback would erase the test's data. This class therefore rolls back
+   * only to its own savepoint.
    */
   private final class Reading extends Shared {
 

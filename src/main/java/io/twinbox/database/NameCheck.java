@@ -101,8 +101,8 @@ public class NameCheck {
         .query(
             (row, n) -> {
               Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
-              // Do not suggest the command accept-name for a renamed topic yet. It works only after
-              // `produce` has tried to start with this query.
+              // If the topic seems to have been renamed, do not suggest the command accept-name
+              // here. That command works only after `produce` has tried to start with this query.
               return name.setting.equals(QUERY)
                   ? new Finding(
                       NEW_TOPIC.formatted(name.value, row.getString(4)),

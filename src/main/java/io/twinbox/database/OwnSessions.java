@@ -30,7 +30,10 @@ public final class OwnSessions extends DriverManagerDataSource {
       "PgBouncer or another pooler gives each transaction another database session, and Twinbox"
           + " needs its own";
 
-  /** How often to test for a shared session. Other clients can make a single test miss it. */
+  /**
+   * How many times to test whether a pooler shares one database session between connections. A
+   * single test can miss the sharing if other clients are using the pooler.
+   */
   private static final int LOOKS = 3;
 
   private final Consumer<Pooling> listener;
@@ -89,7 +92,10 @@ public final class OwnSessions extends DriverManagerDataSource {
         : Pooling.SESSION;
   }
 
-  /** Returns whether a second connection gets the first one's session, or that session changes. */
+  /**
+   * Returns whether a pooler shares database sessions between connections. There are two signs: a
+   * second connection gets the same session, or the given connection's session changes.
+   */
   private boolean isShared(Connection connection, int session) throws SQLException {
     try (Connection second = connectBriefly()) {
       for (int i = 0; i < LOOKS; i++) {
@@ -99,7 +105,8 @@ public final class OwnSessions extends DriverManagerDataSource {
       }
       return false;
     } catch (SQLException e) {
-      // A full session-mode pooler makes the second connection time out, so check only the first.
+      // The second connection can time out just because a pooler in session mode has no free
+      // session. So check only whether the first connection's session has changed.
       return session(connection) != session;
     }
   }

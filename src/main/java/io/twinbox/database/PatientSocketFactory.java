@@ -30,7 +30,10 @@ public final class PatientSocketFactory extends SocketFactory {
   /** The probe: a GSSENCRequest, to which PostgreSQL and PgBouncer respond without logging. */
   private static final byte[] QUESTION = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x30};
 
-  /** TCP keep-alives make a host that has taken over the server's IP close stale connections. */
+  /**
+   * The TCP keep-alive settings. If another host takes over the database's IP address, it responds
+   * to a keep-alive with a reset, which closes the stale connection.
+   */
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 15,

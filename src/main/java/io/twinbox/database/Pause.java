@@ -54,8 +54,9 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private boolean isStopping;
 
   /**
-   * Keeps work blocked after a hold (due to a database restore) has ended, until the pause state
-   * has been read again. A pause may have begun at the moment when the hold ended.
+   * Keeps work blocked between two reads: the one that finds the database no longer on hold after a
+   * restore, and the one that looks for an operator's pause. Otherwise, work could start despite a
+   * pause that began just as the hold ended.
    */
   private volatile boolean wasHeld;
 
@@ -160,8 +161,8 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   }
 
   /**
-   * Counts a task that running work hands over, so that a pause is not confirmed before the task
-   * has finished. The task must call {@link #end}.
+   * Registers a task as running, even during a pause. The process does not report itself as paused
+   * until the task has called {@link #end}.
    */
   public synchronized void handOver() {
     working++;

@@ -60,8 +60,8 @@ public class RestoreCheck {
   }
 
   /**
-   * Clears the remembered commits. Once the database is on hold for a suspected restore, there is
-   * no need to look for further lost commits.
+   * Forgets this process's latest commits, which are kept to detect a database restore. They are no
+   * longer needed once the database is on hold.
    */
   void forget() {
     heartbeat = null;

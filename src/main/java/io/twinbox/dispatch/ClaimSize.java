@@ -18,7 +18,10 @@ public class ClaimSize {
 
   private static final int MAX_EVENTS = 2_000;
 
-  /** The target size of a batch. It is below the limit of read-events.sql, as event sizes vary. */
+  /**
+   * The target size of a batch in bytes. It is below the most that read-events.sql reads at once,
+   * to leave room for events that are larger than average.
+   */
   private static final long TARGET_BYTES = 8_000_000;
 
   private final Map<String, Integer> byRoute = new ConcurrentHashMap<>();

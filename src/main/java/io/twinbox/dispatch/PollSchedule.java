@@ -15,7 +15,10 @@ final class PollSchedule {
   private static final long MIN_WAIT = 10;
   private static final long MAX_WAIT_AFTER_SLOW_CLAIM = 2_000;
 
-  /** While events arrive, this many ms of a poll count as network latency and cause no backoff. */
+  /**
+   * The milliseconds of a poll's duration that are put down to network latency. While events are
+   * arriving, only the time beyond this makes the route poll less often.
+   */
   private static final long NETWORK_ALLOWANCE = 10;
 
   private final long interval;

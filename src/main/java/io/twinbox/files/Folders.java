@@ -49,7 +49,10 @@ public final class Folders {
     return folders;
   }
 
-  /** Collects folders recursively. Symlinks are deferred, so that a folder's real name wins. */
+  /**
+   * Collects topic and consumer folders recursively. Symlinks are only added to {@code links} for
+   * later, so that a folder that is reachable both ways is listed under its real path.
+   */
   private static void collect(Path dir, Set<Path> seen, List<Path> folders, Queue<Path> links) {
     if (!seen.add(real(dir))) {
       return;
@@ -131,7 +134,10 @@ public final class Folders {
     return null;
   }
 
-  /** Returns the parent folder if only the parent has a query.sql, or else the given folder. */
+  /**
+   * Returns the folder whose query.sql applies: the given folder, or else its parent. If neither
+   * has a query.sql, returns the given folder.
+   */
   public static Path withQuery(Path dir) {
     return !hasQuery(dir) && hasQuery(above(dir)) ? above(dir) : dir;
   }

@@ -72,7 +72,8 @@ final class CheckedUpdates extends SqlComponent {
       return;
     }
     if (sql.getOutputType() == SqlOutputType.StreamList) {
-      // For a stream, Camel would bypass the JdbcTemplate that checks row counts, so use a list.
+      // With outputType=StreamList, Camel would bypass the JdbcTemplate below, which checks how
+      // many rows were updated. So read the result as a list instead.
       sql.setOutputType(SqlOutputType.SelectList);
     }
     JdbcTemplate plain = sql.getJdbcTemplate();

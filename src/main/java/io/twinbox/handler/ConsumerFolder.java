@@ -113,8 +113,8 @@ public final class ConsumerFolder {
   }
 
   /**
-   * Returns the texts besides the YAML in which the call can refer to settings: SQL files,
-   * templates and steps written in Java. Run {@link #guard} first, which inlines Camel's templates.
+   * Returns the text of the call's SQL files, templates and Java steps, so that it can be searched
+   * for settings. Run {@link #guard} first, because it loads the template files into the steps.
    */
   public List<String> otherCallTexts() {
     List<String> texts = new ArrayList<>();
@@ -203,8 +203,8 @@ public final class ConsumerFolder {
             Finding.at(route.getInput(), problem.formatted(route.getId()), "Choose another id."));
       }
     }
-    // An invalid additional route file is only a warning, unless there are other errors: it may
-    // explain why a route is missing.
+    // Mistakes in route files other than the handler's and the call's are normally just warnings.
+    // If loading fails anyway, list them with the errors, because they may explain a missing route.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
     warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
@@ -223,8 +223,9 @@ public final class ConsumerFolder {
   }
 
   /**
-   * Returns whether a route might read its own id. A generated id such as route1 could then be part
-   * of an idempotency key, which must never change, so the routes must not be renamed.
+   * Returns whether a route might read its own id. Such a route could build an idempotency key from
+   * the id that Camel generates, such as route1. Those keys must never change, so Twinbox then
+   * leaves the route ids alone.
    */
   private boolean mayReadRouteId() {
     return (Folders.hasCall(dir) && !Folders.jars(dir).isEmpty())

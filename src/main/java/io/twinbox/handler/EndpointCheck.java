@@ -185,8 +185,8 @@ record EndpointCheck(
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     }
     sql.setPrepareStatementStrategy(new SqlParameterBinder('#'));
-    // Any count but 0 stops Camel from asking PostgreSQL for the number of parameters on every
-    // message. SqlParameterBinder counts the parameters itself.
+    // The 1 is a dummy, because SqlParameterBinder counts the parameters itself. With the default
+    // of 0, Camel would ask PostgreSQL for the number of parameters for every message.
     sql.setParametersCount(1);
   }
 

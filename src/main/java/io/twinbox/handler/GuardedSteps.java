@@ -24,7 +24,10 @@ import org.apache.camel.spi.InterceptStrategy;
 import org.apache.camel.support.CamelContextHelper;
 import org.apache.camel.support.processor.DelegateAsyncProcessor;
 
-/** Wraps each step of a route in a {@link GuardedStep}, for use by the handler, call or both. */
+/**
+ * Wraps each step of a route in a {@link GuardedStep}. The flags say whether the route belongs to
+ * the handler, to the call to an external service, or to both.
+ */
 record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrategy {
 
   private static final Pattern SQL_FILE =

@@ -45,7 +45,8 @@ final class Jars {
     URLClassLoader loader =
         new URLClassLoader(jars.toArray(URL[]::new), Jars.class.getClassLoader());
     camel.setApplicationContextClassLoader(loader);
-    // Close the loader on stop, so a local run that restarts for a changed jar gets no cached copy.
+    // Close the class loader when Camel stops. Otherwise `twinbox run`, which restarts when a jar
+    // changes, could get the old jar from the JVM's cache.
     camel.addLifecycleStrategy(
         LifecycleStrategySupport.adapt((OnCamelContextStopped) stopped -> IOHelper.close(loader)));
   }

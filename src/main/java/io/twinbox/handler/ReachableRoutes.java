@@ -25,7 +25,8 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
     List<RouteDefinition> routes = new ArrayList<>(own.routes());
     List<RouteDefinition> others = new ArrayList<>();
     further.forEach(file -> others.addAll(file.routes()));
-    // Skip routes that start at the same URI as a main file's route: they may be in a backup copy.
+    // If another file has a route with the same `from` URI as a route in the main file, ignore it.
+    // That file may be just a backup copy of the main file.
     List<String> taken = routes.stream().map(route -> Steps.entry(route, camel)).toList();
     others.removeIf(route -> taken.contains(Steps.entry(route, camel)));
     for (int i = 0; i < routes.size(); i++) {

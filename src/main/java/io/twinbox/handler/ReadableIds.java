@@ -22,7 +22,8 @@ final class ReadableIds {
     routes.forEach(ids::reserve);
     routes.forEach(route -> ids.reserve(route.getInput()));
     if (nameRoutes) {
-      // Ids other than `handle` and `call` keep the `direct` prefix, so no built-in id can clash.
+      // Name each route after its `from` URI. Keep the `direct` prefix, except for `handle` and
+      // `call`, so that a user's route cannot get the id of a built-in route.
       routes.forEach(
           route ->
               ids.name(

@@ -30,7 +30,11 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
 
   private static final List<Place> IN_SIMPLE = List.of(Place.SIMPLE, Place.FUNCTION, Place.QUOTES);
 
-  /** A context for a secret, with patterns for the preceding text and for special characters. */
+  /**
+   * A kind of place where a step can use a secret, such as a URI option or a JSON string. The first
+   * pattern recognises the place by the text before the secret. The second matches the characters
+   * that have a special meaning there.
+   */
   private enum Place {
     URI(".*", "\\{\\{|}}|@@\\["),
     RAW(".*=RAW[({][^&]*", "\\)&|%25|\\$simple\\{|\\p{Cntrl}"),
@@ -61,7 +65,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
 
     boolean changes(String textBefore, Value value) {
-      // Most rules apply only to secrets, since other settings may contain syntax on purpose.
+      // In most places, check only secrets for special characters. An ordinary setting may contain
+      // them on purpose, such as the ? in a URL.
       return (value.isSecret() || this == URI || this == RAW)
           && Pattern.compile(syntax).matcher(value.text()).find()
           && !isEncoded(value.text())
@@ -129,8 +134,12 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
   }
 
   /**
-   * Throws if a secret has a character that is special where the text uses the secret. The {@code
-   * inStep} contexts apply only to {{name}}, which Camel replaces before it parses the step.
+   * Throws if the text uses a secret in a place where one of the secret's characters has a special
+   * meaning, such as a quote in a JSON string.
+   *
+   * @param inStep the places to check only for secrets written as {{name}}, which Camel fills in
+   *     before it parses the step
+   * @param inRequest the places to check for all secrets
    */
   private void check(String text, List<Place> inStep, List<Place> inRequest) {
     for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {

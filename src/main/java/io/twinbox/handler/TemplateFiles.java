@@ -85,7 +85,10 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       endpoint.setCacheScript(true);
       endpoint.setExpression(
           new LanguageExpression(language.group(1), script) {
-            /** Skips Camel's default of also parsing the script as a predicate. */
+            /**
+             * Parses the script only as an expression. By default, Camel also parses it as a
+             * condition.
+             */
             @Override
             public void init(CamelContext context) {
               setExpressionValue(createExpression(context));
@@ -95,7 +98,10 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Inlines the file of a log or error message, and trims it, as Camel trims only expressions. */
+  /**
+   * Returns the text for a step's log or error message. If the message refers to a file, returns
+   * the file's content. That is trimmed here, because Camel trims expressions but not messages.
+   */
   private String message(String written) throws IOException {
     String text = text(written, "simple");
     return Objects.equals(text, written) ? written : text.trim();
@@ -138,7 +144,8 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     if (resolves(text)) {
       return text;
     }
-    // Escape braces through properties, as Camel's backslash escape fails next to other braces.
+    // Define two properties that expand to a literal {{ and }}. Camel's own way to escape them, a
+    // backslash, fails next to other braces.
     camel.getPropertiesComponent().addInitialProperty("twinbox-open", "{{");
     camel.getPropertiesComponent().addInitialProperty("twinbox-close", "}}");
     return BRACES

@@ -55,7 +55,8 @@ public final class TopicCamel {
         .getPropertiesComponent()
         .addOverrideProperty(
             "twinbox.topic-dir", UriPath.escape(TopicSettings.folder(settings).toString()));
-    // Spring already ranks the sources of settings, so environment variables must not override it.
+    // By default, Camel prefers an environment variable to the value from Spring. Turn that off,
+    // because Spring has already decided which source of a setting wins.
     ((PropertiesComponent) camel.getPropertiesComponent())
         .setEnvironmentVariableMode(PropertiesComponent.ENVIRONMENT_VARIABLES_MODE_FALLBACK);
     Registry beans = camel.getRegistry();

@@ -19,7 +19,8 @@ public final class Argument {
       return null;
     }
     List<String> ids = SEPARATOR.splitAsStream(value).filter(part -> !part.isEmpty()).toList();
-    // Reformat only ids in Twinbox's formats, because a user-defined operation may use others.
+    // Rewrite the list only if every item looks like a Twinbox id. A user-defined operation may
+    // have its own kind of ids, which could contain a separator.
     return name.equals("ids")
             && !ids.isEmpty()
             && ids.stream().allMatch(id -> ID.matcher(id).matches())

@@ -12,8 +12,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Records which totals queries a consumer has, and whether the nightly {@code reconcile} job should
- * compare them. This allows an alert for a job that never starts, and so cannot report anything.
+ * Records in the database which of a consumer's totals queries the nightly {@code reconcile} job is
+ * expected to run. An alert can then fire if the job never starts, which the job could not report
+ * itself.
  */
 class ExpectedPairs {
 

@@ -49,7 +49,10 @@ class Hawtio {
   @WebEndpoint(id = "jolokia")
   static class Jolokia {}
 
-  /** Configures login sessions on a separate management port, which inherits no customizers. */
+  /**
+   * Applies the login's session settings to the web server of a separate management port. Spring
+   * Boot does not pass the main server's customizers on to that server.
+   */
   @Bean
   @SuppressWarnings("UnnecessaryMethodReference") // Avoids a second PersonalLogin bean.
   static WebServerFactoryCustomizer<TomcatServletWebServerFactory> loginSessions(

@@ -75,8 +75,9 @@ record People(List<String> viewers, List<String> operators) {
   }
 
   /**
-   * Returns whether the e-mail address is verified. Entra ID says so in the claim xms_edov, which
-   * covers only the address in the ID token, so the token must have an address.
+   * Returns whether the identity provider has verified the user's e-mail address. Microsoft Entra
+   * ID uses the claim xms_edov instead of email_verified. That claim is about the address in the ID
+   * token, so it counts only if the token contains an address.
    */
   private static boolean isVerified(OidcUser person) {
     OidcIdToken token = person.getIdToken();

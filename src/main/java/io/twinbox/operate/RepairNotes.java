@@ -11,8 +11,11 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
- * Explains what a repair (such as a replay) has skipped, and why. It is read in the repair's
- * transaction. {@code missed} is true if no target was found, not even an already repaired one.
+ * Tells the operator what a repair, such as a replay, has skipped and why. The notes are queried in
+ * the repair's transaction.
+ *
+ * @param missed whether the operator's arguments matched nothing at all, not even something that
+ *     had already been repaired
  */
 record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
@@ -116,7 +119,8 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         lines.add("Skipped %s: %s.".formatted(id, why));
         continue;
       }
-      // In an outbox repair, an id can only refer to an event, so add the prefix "event:".
+      // The outbox holds only events. The prefix "event:" keeps the query from taking the id for
+      // that of a stored message.
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
       lines.addAll(
           jdbc.query(
@@ -130,7 +134,10 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     return lines;
   }
 
-  /** Adds a prefix to each stored message's id that could be mistaken for another kind of id. */
+  /**
+   * Returns the ids of stored messages in a form that commands cannot misread. An id gets a prefix
+   * if the same text could also identify something else, such as an event.
+   */
   private static List<String> disambiguate(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, List<String> ids) {
     return jdbc.queryForList(

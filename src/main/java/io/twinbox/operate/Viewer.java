@@ -57,8 +57,8 @@ final class Viewer {
             return run.get();
           });
     } catch (RuntimeException e) {
-      // Use the original error: the pool closes a connection after a read-only error, so the
-      // rollback fails too.
+      // After a write in a read-only transaction, the pool closes the connection, so the rollback
+      // fails too. Look at the write's error rather than the rollback's.
       Throwable first = e instanceof TransactionSystemException t ? t.getOriginalException() : e;
       throw SqlState.isReadOnly(first) ? refusal() : e;
     }
@@ -77,8 +77,8 @@ final class Viewer {
         Set.of(RequestType.VERSION, RequestType.LIST, RequestType.SEARCH, RequestType.READ);
 
     /**
-     * The JMX operations open to viewers, by domain and type. Other route dumps are left out,
-     * because they can resolve placeholders, and so reveal secrets.
+     * The JMX operations that read-only users may invoke, by MBean domain and type. Camel's other
+     * operations for dumping routes are left out, because they can show the values of secrets.
      */
     private static final Map<String, Set<String>> OPERATIONS =
         Map.of(

@@ -73,8 +73,8 @@ public class EventLimit {
 
   /**
    * Fails a backfill that would emit more events than --max-events allows. The command
-   * produce-allow does not raise this limit, because a scheduled run could use up its one-time
-   * allowance.
+   * produce-allow does not apply to backfills. It raises the limit only for one run, and a
+   * scheduled run could start first and use that up.
    */
   private void checkBackfill(Pages pages, String program) {
     String from = settings.getProperty("twinbox.produce.from");

@@ -34,8 +34,8 @@ public class ProduceTicks {
   }
 
   /**
-   * Records when `produce` is next due. This also runs in the route set maintain, because a CronJob
-   * that never starts cannot report that it is due.
+   * Records when `produce` should run next, so that a missed run can be detected. The `maintain`
+   * process records this too, because a `produce` CronJob that never starts records nothing.
    */
   @Scheduled(fixedDelayString = "1m")
   void report() {

@@ -81,7 +81,10 @@ public final class RangeQuery {
     return ((Timestamp) timestamp).toInstant();
   }
 
-  /** Throws if the estimate exceeds the cost limit. With row-level security, bytes is null. */
+  /**
+   * Throws if the query's estimated cost exceeds the limit. {@code bytes} is null if BigQuery gives
+   * no estimate, as for tables with row-level security.
+   */
   private void assertAffordable(Long bytes, long maxBytesBilled) {
     if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
       throw new IllegalStateException(

@@ -35,8 +35,9 @@ import java.util.function.Function;
 final class ResultTable implements ReadAhead.Source {
 
   /**
-   * Values, which can have 100 MB, are truncated to this size. A truncated value is still too large
-   * for Pub/Sub, even after Base64 decoding, so its row is rejected rather than published.
+   * The size to which longer column values are truncated, as BigQuery allows up to 100 MB. A
+   * truncated value is never published: it still exceeds Pub/Sub's limit, even after Base64
+   * decoding, so its row is rejected.
    */
   private static final int MAX_VALUE_BYTES = 14_000_000;
 
@@ -142,7 +143,8 @@ final class ResultTable implements ReadAhead.Source {
     }
     return column.getType().getStandardType() == StandardSQLTypeName.TIMESTAMP
         ? value.getTimestampInstant().toString()
-        // PostgreSQL cannot store NUL, so use U+2400, for which produce_check_rows rejects the row.
+        // PostgreSQL cannot store the character NUL, so replace it with the symbol U+2400. The SQL
+        // function produce_check_rows looks for that symbol, and rejects the row.
         : value.getStringValue().replace('\0', '\u2400');
   }
 }

@@ -125,7 +125,10 @@ public final class TopicQuery {
             });
   }
 
-  /** Returns a new check, valid for one run, that the query's LIMIT does not lose rows. */
+  /**
+   * Creates a check that detects whether the query's LIMIT has cut off rows. The check counts rows,
+   * so each run of the query needs a new one.
+   */
   RowLimit limit() {
     return new RowLimit(sql);
   }

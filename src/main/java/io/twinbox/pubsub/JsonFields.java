@@ -26,8 +26,9 @@ public record JsonFields(List<String> fields) {
           .build();
 
   /**
-   * Returns the fields' values, or an empty map unless the input is exactly one JSON document. A
-   * key taken from the first of several documents would not identify the rest.
+   * Returns the fields' values, or an empty map if the input is not exactly one JSON document. With
+   * several documents, two different messages that begin with the same document would get the same
+   * key, and count as duplicates.
    */
   public Map<String, String> in(String name, InputStream document) {
     Map<String, String> values = new HashMap<>();

@@ -36,8 +36,9 @@ final class Attention implements HealthIndicator {
   /**
    * An unhealthy part of the pipeline.
    *
-   * @param subject the part, such as "outbox orders". Its delay keeps counting if its state changes
-   * @param since when the delay began, or null if the time is unknown
+   * @param subject the part, such as "outbox orders". How long a problem has lasted is tracked by
+   *     subject, so a change of {@code state} does not restart the clock
+   * @param since when the problem began, or null if that is unknown
    */
   record Problem(String subject, String state, boolean needsRepair, Instant since) {}
 
@@ -76,10 +77,11 @@ final class Attention implements HealthIndicator {
             .rows()) {
       StateName.of(overview).forEach(name -> name.applyTo(row));
       String state = String.valueOf(row.get("state"));
-      // Ignore a nightly reconcile that had nothing to compare. After two nights like that, the
-      // overview reports it as overdue anyway.
+      // It is no problem if the nightly `reconcile` job found no data to compare. If that happens
+      // two nights in a row, the overview reports the job as overdue, which does count.
       if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
-        // For produce and reconcile, the column "since" is the last run, not the start of a delay.
+        // The column "since" usually says when the problem began. For the jobs `produce` and
+        // `reconcile`, it is the time of their last run instead.
         boolean hasStart =
             state.equals("paused")
                 || String.valueOf(row.get("step")).matches("outbox|Pub/Sub|inbox");

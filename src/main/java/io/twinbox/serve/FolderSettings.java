@@ -31,7 +31,10 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  */
 final class FolderSettings {
 
-  /** Settings that must be set per folder. A global value would lose or duplicate events. */
+  /**
+   * Settings that each topic or consumer must set for itself. Sharing one value, such as a
+   * subscription's name, would lose or duplicate events.
+   */
   private static final List<String> NEVER_SHARED =
       List.of(
           "twinbox.routes",
@@ -44,7 +47,10 @@ final class FolderSettings {
           "twinbox.consume.key-attribute",
           "twinbox.consume.repeat-call");
 
-  /** Settings that decide which events exist, so CLI commands and `serve` must agree on them. */
+  /**
+   * Settings that decide which events are emitted, and how events and messages are identified. CLI
+   * commands must see the same values as the running `serve` process.
+   */
   private static final List<String> ABOUT_EVENTS =
       List.of(
           "topic.name",
@@ -57,8 +63,9 @@ final class FolderSettings {
           "twinbox.produce.max-events");
 
   /**
-   * Settings that must be equal in all folders. The process has only one console, and nothing would
-   * publish the events that a handler emitted in a second database.
+   * Settings that must be equal for all topics and consumers in a process. The login settings must
+   * be, because there is only one console. The database must be, because nothing would publish the
+   * events that a handler emitted in a second database.
    */
   private static final List<String> ALWAYS_SHARED =
       List.of(
@@ -72,8 +79,9 @@ final class FolderSettings {
   private final Map<String, String> options;
 
   /**
-   * Combines variables and command-line options. {@code folders} must include the folders excluded
-   * with --without, so that their variables are not assigned to another folder.
+   * Combines environment variables and command-line options. {@code folders} must include the
+   * folders excluded with --without. Otherwise, a variable with the prefix ORDERS_MAIL_ could be
+   * given to the folder with the prefix ORDERS_.
    */
   FolderSettings(List<Folder> folders, Map<String, String> variables, Map<String, String> options) {
     this.folders = folders;
@@ -143,7 +151,8 @@ final class FolderSettings {
                     : "Unset it, and set %s in the folder's topic.properties.".formatted(name)));
       }
     }
-    // The Docker image always sets TWINBOX_TOPIC_DIR, so object only if it points to a real topic.
+    // The Docker image always sets TWINBOX_TOPIC_DIR. So report the variable as a mistake only if
+    // the folder that it names has a topic.properties.
     String selected = shared().getProperty("twinbox.topic-dir");
     if (selected != null && Files.exists(Path.of(selected, PropertiesFileCheck.FILE))) {
       findings.add(

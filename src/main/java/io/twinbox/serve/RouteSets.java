@@ -54,7 +54,8 @@ public final class RouteSets {
   }
 
   /**
-   * Returns each folder's route sets after applying --without. Excluded work is not reassigned.
+   * Returns the route sets that each folder runs, minus those excluded with --without. No other
+   * folder takes over an excluded route set.
    *
    * @param leftOut the exclusions: a route set, a folder with its subfolders, or FOLDER:ROUTE_SET
    */

@@ -62,8 +62,9 @@ final class SharedSecrets {
   }
 
   /**
-   * Returns a setting's raw value, and reports if another consumer reads it from the same source.
-   * Returns an empty string for a variable with the folder's prefix, which may share on purpose.
+   * Returns a setting's raw value, and reports a problem if another consumer reads the same
+   * variable or file. For a variable with this consumer's prefix, it returns an empty string to end
+   * the check. Such a variable may refer to a shared secret on purpose.
    */
   private String read(Folder folder, CallSettings.Use use, ConfigurableEnvironment environment) {
     boolean skipsOwn = use.isOfProcess() || !environment.containsProperty(use.name());

@@ -66,7 +66,10 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(messages);
   }
 
-  /** Holds messages back behind dead letters, discards those, and returns messages per second. */
+  /**
+   * Queues up messages behind one dead letter per ordering key, and then discards the dead letters.
+   * Returns how many of the waiting messages are applied per second.
+   */
   private double stored(int keys) {
     jdbc.execute("TRUNCATE ledger_entry, customer_balance");
     deadLetters(keys);
@@ -77,7 +80,10 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(MESSAGES);
   }
 
-  /** Measures throughput without stored messages, so queries are planned for an empty table. */
+  /**
+   * Measures throughput while the table of stored messages is empty. The table is analysed first,
+   * so that PostgreSQL plans its queries for an empty table.
+   */
   private double besideNone() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
     jdbc.execute("VACUUM (FULL, ANALYZE) transactional_inbox_dead_letter");

@@ -98,7 +98,8 @@ public final class ConsoleBenchmark extends TwinboxTest {
     browser.findElement(By.xpath("//button[. = 'Cancel']")).click();
     for (String[] view : List.of(views[0], views[2])) {
       browser.executeAsyncScript(SHOW, (Object[]) view);
-      // Wait until the page has loaded its data twice, because the first refresh comes early.
+      // Start measuring after the page's first automatic refresh, which follows a shorter interval
+      // than the later ones.
       Thread.sleep(12_000);
       double before = activeSeconds();
       Thread.sleep(seconds * 1_000L);

@@ -34,7 +34,8 @@ public final class DiskBenchmark extends TwinboxTest {
     jdbc.execute(
         "INSERT INTO transactional_inbox (consumer, idempotency_key) SELECT 'ledger', id FROM pubsub_outbox_done");
     String payload = InvoicesSample.rows(1).get(0);
-    // A tenth of the events is enough for the outbox, whose size is mostly equal-sized rows.
+    // Fill the outbox with only a tenth of the events. Its rows all have the same size, so that is
+    // enough to measure the space per event.
     jdbc.update(
         """
         INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes)

@@ -75,7 +75,10 @@ public final class LatencyBenchmark extends TwinboxTest {
     }
   }
 
-  /** Measures idle transactions over 15 seconds, because sessions report their statistics late. */
+  /**
+   * Returns how many transactions per second Twinbox commits when it has no work. It measures for
+   * 15 seconds, because PostgreSQL updates its statistics with a delay.
+   */
   private static double idleTransactionsPerSecond(Connection connection) {
     JdbcTemplate sql = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     String count = "SELECT xact_commit FROM pg_stat_database WHERE datname = current_database()";
@@ -123,7 +126,10 @@ public final class LatencyBenchmark extends TwinboxTest {
     return applied;
   }
 
-  /** Formats the median and 99th percentile of every second latency, starting at {@code first}. */
+  /**
+   * Formats the median and 99th percentile of half of the latencies. {@code first} is 0 for the
+   * even indexes (events without an ordering key), or 1 for the odd indexes (events with one).
+   */
   private static String percentiles(long[] nanos, int first) {
     long[] millis =
         IntStream.iterate(first, i -> i < nanos.length, i -> i + 2)

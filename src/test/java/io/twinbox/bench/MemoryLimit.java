@@ -38,7 +38,8 @@ final class MemoryLimit {
     for (ProcessHandle process : Stream.concat(Stream.of(server), server.children()).toList()) {
       Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(process.pid()));
     }
-    // Only the number of index pages matters, so use a low fill factor to create pages quickly.
+    // The benchmark needs a large index, however few rows it has. Filling each page to only 10 %
+    // makes the index grow quickly.
     jdbc.execute("ALTER INDEX " + index + " SET (fillfactor = 10)");
     jdbc.execute("CREATE EXTENSION pg_prewarm");
   }

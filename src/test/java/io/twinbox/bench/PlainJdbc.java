@@ -27,8 +27,9 @@ final class PlainJdbc {
 
   enum Style {
     /**
-     * Two threads each lease many events, publish them in batches, and record them with one
-     * statement. A lease sets the time from which another process may claim the event.
+     * Two threads each reserve many events, publish them in batches, and mark them as published
+     * with one statement. A reservation (lease) is a timestamp in the event's row, before which no
+     * other process may take the event.
      */
     LEASES,
     /** Claims, publishes and records a batch in one transaction with row locks, as Twinbox does. */

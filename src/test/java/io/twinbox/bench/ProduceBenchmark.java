@@ -14,10 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares the throughput of produce with its upper bound: one INSERT … SELECT of the same events.
- * The argument {@code memory} measures memory use for large results instead. {@code preview}
- * compares the command preview with produce. {@code cgroup FOLDER} measures produce when the index
- * of published ids is larger than a {@link MemoryLimit}.
+ * Compares the throughput of produce with that of a single INSERT … SELECT of the same events,
+ * which is its upper bound. An argument selects another measurement. With {@code memory}, it
+ * measures the memory used for large query results. With {@code preview}, it compares the commands
+ * preview and produce. With {@code cgroup FOLDER}, it measures produce while the index of published
+ * event ids does not fit into memory (see {@link MemoryLimit}).
  */
 public final class ProduceBenchmark extends TwinboxTest {
 

@@ -74,8 +74,8 @@ public final class ReconcileBenchmark extends TwinboxTest {
   }
 
   /**
-   * Times the comparison of totals. Rows are pre-grouped, as the local BigQuery cannot group so
-   * many.
+   * Measures how long reconcile takes to compare totals. The table already has one row per group,
+   * because the local BigQuery cannot run a GROUP BY with so many groups.
    */
   private void compareTotals(int groups) throws IOException {
     bigQuery.createTable(

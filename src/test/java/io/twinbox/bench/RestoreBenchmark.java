@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * Measures {@code restore} and {@code call-settle} with the memory of a maintain pod. The arguments
- * are the numbers of lost events for a ledger, and for a consumer that makes calls.
+ * Measures the commands {@code restore} and {@code call-settle} with the memory of a maintain pod.
+ * It runs twice: for a consumer that calls no external service, and for one that does. The two
+ * arguments say how many events each of them has lost in the database restore.
  */
 public final class RestoreBenchmark extends TwinboxTest {
 
@@ -35,7 +36,10 @@ public final class RestoreBenchmark extends TwinboxTest {
     System.exit(0);
   }
 
-  /** Simulates a restored database whose outbox has events of 500 bytes that the inbox lacks. */
+  /**
+   * Simulates a database that was restored from a backup. Its outbox has the given number of
+   * events, of 500 bytes each, and none of them is recorded as applied.
+   */
   private void lose(int events, String repeatCall) {
     jdbc.execute(
         """

@@ -128,7 +128,8 @@ public abstract class ScalingBenchmark extends TwinboxTest {
   /** Adds a pod, and measures how soon it handles 80 % of its fair share for two seconds. */
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
-    // The backlog must outlast the new pod's start and the 30 seconds of work that pods prefetch.
+    // Add enough events that some are still waiting when the measurement ends. Allow for the new
+    // pod's startup time, and for the 30 seconds of work that each pod fetches in advance.
     addBacklog(keys, PATIENCE_SECONDS + 70);
     int pod = pods.size();
     start();

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests ids that could mean either an event key or a stored message. The events have the keys 1 to
- * 4, and the stored messages with the ids 1 and 2 belong to the events 3 and 4.
+ * Tests commands that are given an id such as "1", which could be an event's key or a stored
+ * message's id. In these tests the two differ: stored message 1 belongs to the event with the key
+ * "3", and stored message 2 to the event with the key "4".
  */
 @Tag("slow")
 class AmbiguousIdsTest extends CommandTestBase {
@@ -79,7 +80,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void thePrefixStoredOrEventResolvesAnAmbiguousId() {
+  void aPrefixOnAnIdSelectsWhetherItMeansAStoredMessageOrAnEvent() {
     run("payload", "--id=stored:1");
     assertThat(out.toString()).contains("\"order\": 3");
     run("test", "--from=event:1");
@@ -94,7 +95,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aNumberThatCanOnlyBeAnEventKeyNeedsNoPrefix() {
+  void aPlainNumberIsAcceptedAsAnEventKeyIfItCannotMeanAStoredMessage() {
     repair("inbox-discard --ids=4");
 
     assertThat(discarded()).containsExactly(order(4));
@@ -102,14 +103,14 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void anIdStaysAmbiguousAfterItsStoredMessageIsDeleted() {
+  void aNumberThatCouldMeanEitherADeletedMessageOrAnEventIsRejected() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
 
     assertNotDiscarded("2", "stored:2 for a stored message that is gone", "event:2");
   }
 
   @Test
-  void anAmbiguousIdIsDetectedEvenWithoutTheSourceSettingOrTheOutboxRow() {
+  void aNumberThatCouldMeanAMessageOrAnEventIsRejectedEvenAfterTheOutboxIsEmptied() {
     jdbc.execute("DELETE FROM produce_watermark");
     assertNotDiscarded("1", "event:1");
 
@@ -120,7 +121,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void anIdIsNotAmbiguousIfAllItsInterpretationsNameTheSameMessage() {
+  void aNumberThatIsBothTheIdAndTheKeyOfTheSameMessageIsAccepted() {
     useOrderNumbersAsKeys();
 
     for (int run = 0; run < 2; run++) {
@@ -132,7 +133,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void eraseRejectsAStoredMessagesIdThatIsAlsoTheKeyOfAnUndeliveredMessage() {
+  void theEraseCommandRejectsANumberThatIsOneMessagesIdAndAnotherMessagesKey() {
     useOrderNumbersAsKeys();
     jdbc.execute("UPDATE pubsub_outbox SET id = gen_random_uuid() WHERE seq = 1");
     jdbc.update("DELETE FROM pubsub_outbox_done WHERE id = CAST(? AS uuid)", order(1));
@@ -187,7 +188,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void commandsPrintAmbiguousIdsWithAPrefixSoThatOtherCommandsAcceptThem() {
+  void aPrintedIdThatCouldMeanAMessageOrAnEventHasAPrefixThatSaysWhich() {
     run("reconcile", "--from=2000-01-01");
     assertThat(out.toString()).containsPattern("inbox-replay .*--ids=stored:[12],stored:[12]");
 

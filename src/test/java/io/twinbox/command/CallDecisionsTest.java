@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 class CallDecisionsTest extends HeldDatabaseTestBase {
 
   /**
-   * The call states under test. Each row has the state's column letter in OUTCOMES, its name, the
-   * message's number of attempts, and the SQL assignments that put a call into the state.
+   * The states that a call to an external service can be in, one per row. The fields are: a letter
+   * that identifies the state in OUTCOMES, its name, the message's number of attempts, and the SQL
+   * assignments that create the state.
    */
   private static final List<String[]> STATES =
       table(
@@ -158,7 +159,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void eachRepairChangesACallOnlyInTheStatesThatAllowTheRepair() {
+  void aRepairCommandChangesAnExternalCallOnlyIfTheCallsStateAllowsIt() {
     assertThat(jdbc.queryForList("SELECT state FROM inbox_call ORDER BY id", String.class))
         .isEqualTo(STATES.stream().map(state -> state[1]).toList())
         .containsAll(jdbc.queryForList("SELECT state FROM call_rule", String.class));
@@ -233,7 +234,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void onlyTheListedSqlFunctionsWriteToTheTableOfCalls() throws IOException {
+  void onlyApprovedSqlFunctionsWriteToTheTableThatRecordsExternalCalls() throws IOException {
     String writes = "(?is).*(UPDATE|INTO|DELETE\\s+FROM)\\s+transactional_inbox_call.*";
     List<String> writers =
         new ArrayList<>(
@@ -254,17 +255,19 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
         .as("A repair has to go through call_decide")
         .containsExactlyInAnyOrder(
             "call_decide",
-            // The next functions are exempt, because they only record or prevent a call attempt.
+            // These functions may bypass call_decide, because they are not repairs. They only
+            // record or prevent an attempt to call the external service.
             "call_begin",
             "call_files_changed",
             "call_prevent",
             "call_settings_changed",
             "inbox_read_old_error",
-            // The next functions are exempt, because they only mark calls as in doubt.
+            // These functions may bypass call_decide, because they only mark calls as in doubt
+            // (possibly made already) after a database restore.
             "call_doubt",
             "inbox_restore_calls",
-            // The next functions are exempt, because they only touch messages that have never been
-            // attempted or will not be attempted again.
+            // These functions may bypass call_decide, because they only touch messages that have
+            // never been attempted or will not be attempted again.
             "inbox_store_history",
             "inbox_erase_message",
             "inbox_remove_content");

@@ -12,13 +12,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@code call-settle}, which reads an external service's CSV export to decide which calls
- * were made before a restore. The message "first" was applied a day before the backup.
+ * Tests the command {@code call-settle}. After a database restore, it reads a CSV export from the
+ * external service to find out which calls were already made. Each test starts with one message,
+ * with the key "first", that was applied a day before the backup.
  */
 class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
-  void aCsvExportSavedByASpreadsheetSettlesTheCallsInDoubt() throws IOException {
+  void aProvidersCsvExportSavedByASpreadsheetDeterminesWhichCallsWereAlreadyMade()
+      throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
     repair("restore");
     String file =
@@ -33,7 +35,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void noCallIsMadeIfTheExportIsMalformedOrHasUnknownKeys() throws IOException {
+  void noCallIsMadeIfTheProvidersExportIsMalformedOrHasUnknownIdempotencyKeys() throws IOException {
     String key = emit("a");
     repair("restore");
 
@@ -44,14 +46,15 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
     assertThat(settle("--others=make", "Idempotency key,response\nfirst,paid")).isZero();
     assertThat(calls()).containsExactly("a settled");
-    // A settled call may have been made since the export, so a second run must not settle it again.
+    // Running call-settle again must leave this call alone. The consumer may have made the call in
+    // the meantime, and the old export would not show that.
     jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
     settle("--others=make", "");
     assertThat(out.toString()).contains("No call is in doubt");
   }
 
   @Test
-  void noCallIsMadeIfTheExportIsEmptyOrLacksItsOlderRows() throws IOException {
+  void noCallIsMadeIfTheProvidersExportOfPastCallsIsEmptyOrBeginsTooLate() throws IOException {
     String older = emit("older");
     String newer = emit("newer");
     emit("never made");
@@ -75,7 +78,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aCallInFlightAtTheBackupNeedsAnExportThatBeginsBeforeTheCall() throws IOException {
+  void theProvidersExportMustBeginBeforeAnyCallThatWasRunningDuringTheBackup() throws IOException {
     jdbc.update(
         """
         INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at) SELECT 'charges', ?, active_at + '2 seconds' FROM twinbox_database;
@@ -89,7 +92,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theCompleteSinceOptionSkipsOnlyTheCheckThatTheExportBeginsEarlyEnough() throws IOException {
+  void declaringTheProvidersExportCompleteDoesNotDisableTheOtherSafetyChecks() throws IOException {
     emit("a");
     put("without a key");
     repair("restore");
@@ -111,7 +114,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void exportRowsWithAnotherConsumersKeySuffixSettleNoCall() throws IOException {
+  void anotherConsumersCallsInTheProvidersExportAreNotMistakenForThisConsumersCalls()
+      throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"));
     repair("restore");
     jdbc.execute(
@@ -132,7 +136,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aCallStaysInDoubtIfTheExportListsOnlyTheFirstOfItsTwoRequests() throws IOException {
+  void aCallWithTwoRequestsStaysUnresolvedIfTheProvidersExportListsOnlyTheFirst()
+      throws IOException {
     Object[] keys = {emit("whole"), emit("half"), emit("none")};
     repair("restore");
     String file = "first/one,1\nfirst/two,2\n%s/one,1\n%1$s/two,2\n%2$s/one,1\n".formatted(keys);
@@ -146,7 +151,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aDryRunCountsTheCallsAndPrintsTheCommandThatMakesThem() throws IOException {
+  void aDryRunPrintsHowManyCallsWouldBeMadeAndTheCommandForTheRealRun() throws IOException {
     emit("a");
     repair("restore");
     topicFile("export.csv", "first,paid");
@@ -163,8 +168,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void exportKeysWithoutASuffixSettleNoCallIfTheyCouldBelongToAnotherConsumer(
-      boolean isInThisDatabase) throws IOException {
+  void aRowInTheProvidersExportIsNotUsedIfItCouldBelongToAnotherConsumer(boolean isInThisDatabase)
+      throws IOException {
     Object[] keys = {emit("placed"), emit("refunded"), emit("by hand")};
     repair("restore");
     jdbc.execute(
@@ -187,7 +192,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void aDryRunWarnsThatAnExportWithoutCallsAfterTheRestoreMayBeTruncated() throws IOException {
+  void aDryRunWarnsIfTheProvidersExportSeemsToLackItsNewestRows() throws IOException {
     String settled = emit("on the first page");
     emit("on the second page");
     repair("restore");
@@ -207,8 +212,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void anExportRowForAnUnpublishedEventInDoubtDoesNotPreventSettlingOtherCalls()
-      throws IOException {
+  void theProvidersExportMayListACallForAnEventThatIsUnpublishedAfterARestore() throws IOException {
     String schedule =
         "SELECT outbox_schedule('orders', 'x', event_key => ?, due_at => now() + interval '1 day')";
     String scheduled = jdbc.queryForObject(schedule, String.class, "during the hold");
@@ -226,7 +230,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void aCorrectedExportReplacesTheWrongResponseStoredForADeadLetter() throws IOException {
+  void importingACorrectedExportReplacesAWrongProviderResponseFromAnEarlierImport()
+      throws IOException {
     String key = emit("a");
     repair("restore");
     settle("--others=keep", key + ",wrong column");
@@ -242,7 +247,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void afterTheServiceSettingsChangeAnExportMustBeDeclaredCompleteBeforeCallsAreMade()
+  void afterTheProviderSettingsChangeAnOperatorMustConfirmThatItsExportIsComplete()
       throws IOException {
     emit("a");
     jdbc.execute("UPDATE transactional_inbox_consumer SET settings_changed_at = now()");

@@ -85,7 +85,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anEmittedEventIsNotCancelledEvenIfItWasDiscardedLater() throws SQLException {
+  void cancellingAnAlreadyEmittedEventReturnsFalseEvenAfterItIsDiscarded() throws SQLException {
     neverRestored();
     jdbc.execute(schedule("1 day") + ";" + PUT);
 
@@ -154,7 +154,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anIgnoredAttemptToRescheduleAnEventWarnsButAPlainRetryDoesNot() throws SQLException {
+  void schedulingAnEventAgainForAMuchLaterTimeWarnsThatTheNewTimeIsIgnored() throws SQLException {
     neverRestored();
     assertThat(warningOf(schedule("0")) + warningOf(schedule("23 hours"))).isEmpty();
     assertThat(warningOf(schedule("25 hours"))).contains("keeps that time");
@@ -180,7 +180,7 @@ class CancelTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void reconcileAcceptsACancelledEventUntilItsKeyIsUsedAgain() {
+  void theReconcileCommandReportsAnAttemptToScheduleACancelledEventAgain() {
     neverRestored();
     jdbc.execute(schedule("1 day") + ";" + CANCEL);
     assertThat(run("reconcile", "--final")).as("%s", out).isZero();
@@ -191,7 +191,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anEmittedKeyThatASerializableTransactionSchedulesAgainIsReportedWhenDue()
+  void schedulingAnAlreadyEmittedEventIsReportedEvenUnderSerializableIsolation()
       throws SQLException {
     neverRestored();
     jdbc.execute(PUT);

@@ -15,7 +15,8 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void changedRowsAppearInAllReportsUntilAnOperatorAcceptsThem() throws IOException {
+  void anEventEmittedAgainWithADifferentPayloadIsReportedUntilAnOperatorAcceptsIt()
+      throws IOException {
     emit("O-1", "line 1", "line 2", "line 3");
     emit("O-2", "line 1", "line 2");
     emit("O-3", "same", "same");
@@ -51,7 +52,8 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void anAcceptedRowThatChangesAgainIsReportedUntilItIsAcceptedAgain() throws IOException {
+  void aNewChangeToAnEventsPayloadIsReportedEvenIfAnOperatorAcceptedAnEarlierChange()
+      throws IOException {
     emit("O-1", "10", "20");
     repair("accept-changed");
     emit("O-1", "20");
@@ -67,7 +69,8 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void acceptingARowThatAlternatesBetweenPayloadsAcceptsAllOfThosePayloads() throws IOException {
+  void acceptingAnEventsChangedPayloadAlsoAcceptsTheOtherPayloadsThatItAlternatesWith()
+      throws IOException {
     emit("O-1", "a", "b", "c", "a", "b", "c");
     repair("accept-changed");
 

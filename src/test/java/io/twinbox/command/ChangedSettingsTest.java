@@ -83,7 +83,7 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void confirmingThatANewApiKeyIsForTheSameAccountRepeatsOnlyCallsThatAreSafeToRepeat()
+  void aRecentCallIsRetriedOnceAnOperatorConfirmsThatANewApiKeyIsForTheSameAccount()
       throws IOException {
     List.of("recent", "old", "edited").forEach(key -> fail(key, 504));
     deploy("/main", "new-secret");

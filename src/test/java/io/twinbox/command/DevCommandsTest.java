@@ -141,8 +141,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void checkWarnsOfADeletedFolderInTheDeploymentAndTheFixOptionRemovesTheEntry()
-      throws IOException {
+  void theCheckCommandFindsAndCanRemoveADeploymentEntryForADeletedFolder() throws IOException {
     run(0, "init DIR");
     String deployed = Files.readString(project.resolve("deploy/kustomization.yaml"));
     run(0, "add stock --project DIR");
@@ -299,7 +298,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aConsumerWithItsOwnDatabaseDeploysOnlyItself() throws IOException {
+  void theDeploymentOfAConsumerWithItsOwnDatabaseContainsOnlyThatConsumersResources()
+      throws IOException {
     run(0, "init DIR --consumer=billing --own-database");
 
     run(0, "check DIR --strict");
@@ -375,7 +375,8 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aFolderThatDiffersFromItsDeploymentIsReported() throws IOException {
+  void mismatchesBetweenATopicsFilesAndItsKubernetesOrTerraformFilesAreReported()
+      throws IOException {
     initWithQuery();
     run(0, "add stock audit --project DIR");
     edit("../deploy/kustomization.yaml", "  - ../topics/stock\n", "");
@@ -466,7 +467,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aMissingTableSchemaIsOnlyANoteUnlessTheTableNameSeemsMisspelled() throws IOException {
+  void aTableWithoutASchemaFileFailsTheCheckOnlyIfItsNameSeemsMisspelled() throws IOException {
     initWithQuery();
 
     edit("orders/query.sql", "FROM shop.orders", "FROM shop.rates, shop.orders");

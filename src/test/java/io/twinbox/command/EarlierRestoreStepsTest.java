@@ -39,7 +39,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     bringBack("--stopped=" + stopped);
     int lookedUp = finishConsumersSteps(repairs);
 
-    // Messages that never left Pub/Sub had no call, so the operator need not look them up.
+    // The operator need not look up every event at the provider. The last events stayed in Pub/Sub
+    // while the consumer was stopped, so they cannot have been charged.
     assertThat(lookedUp).isEqualTo(hoursLater == 0 ? 0 : 10);
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
@@ -66,8 +67,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     emit(4);
     put("never published");
     dispatch = start("dispatch");
-    // The procedure of 0.6.0 did not have the following steps. They are safe, because the consumer
-    // skips events that it has already applied.
+    // The restore procedure of version 0.6.0 did not have the following steps. Adding them is safe,
+    // because the consumer skips events that it has already applied.
     repair("restore");
     eventually().until(() -> backlog() == 0 && count("pubsub_outbox_queue") == 0);
     repair("inbox-replay --error-like=event_key");

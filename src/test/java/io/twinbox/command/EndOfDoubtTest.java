@@ -9,8 +9,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how long a chain of renewals, each of which schedules the next, stays in doubt after a
- * database restore that lost one hour. A renewal is in doubt if it may have been charged already.
+ * Tests how long a database restore affects recurring charges, where each renewal schedules the
+ * next. After a restore, a renewal may have been charged already, so it is "in doubt" and waits for
+ * an operator. Later renewals can inherit this state. Each test starts with a restore from an
+ * hour-old backup.
  */
 class EndOfDoubtTest extends CommandTestBase {
   private int renewals;
@@ -38,7 +40,11 @@ class EndOfDoubtTest extends CommandTestBase {
             .replace("DAYS", "interval '%d days'".formatted(days)));
   }
 
-  /** Applies the due renewal, advances to the next, and returns whether the next is in doubt. */
+  /**
+   * Simulates applying the renewal that is due, which schedules another renewal {@code days} later.
+   * Lets those days pass, and returns whether the new renewal is marked as possibly charged
+   * already.
+   */
   private boolean renew(int days, boolean wasMade) {
     jdbc.execute(
         """
@@ -64,7 +70,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void monthlyRenewalsStayInDoubtForThe35DaysThatRestoreAnnounces() {
+  void theRestoreCommandPrintsUntilWhenScheduledEventsAreTreatedAsPossibleDuplicates() {
     run("restore");
     Instant ends = Instant.parse(out.toString().replaceFirst("(?s).*is due after (\\S+Z).*", "$1"));
 
@@ -73,14 +79,14 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void settlingLateDoesNotReduceTheNumberOfRenewalsInDoubt() {
+  void eventsDueSoonAfterARestoreCountAsPossibleDuplicatesEvenIfHandledMonthsLater() {
     pass(100);
 
     assertThat(furtherRenewalsInDoubt(10)).isEqualTo(4);
   }
 
   @Test
-  void ifARenewalWasAlreadyChargedTheNextRenewalIsInDoubtHoweverLateItIsDue() {
+  void ifARestoreLostARecurringChargeTheNextChargeIsAlsoTreatedAsPossiblyMade() {
     renew(90, false);
 
     assertThat(renew(30, true)).isTrue();
@@ -88,7 +94,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void aSecondRestorePutsRenewalsInDoubtForItsLostTimeRangePlus35Days() {
+  void aSecondRestoreExtendsThePeriodInWhichScheduledEventsCountAsPossibleDuplicates() {
     renew(90, false);
 
     restore("60 days");

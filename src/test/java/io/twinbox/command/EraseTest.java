@@ -138,7 +138,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void anEventIsErasedUnderTheKeyThatTheConsumerUses() {
+  void erasingAnEventAlsoBlocksItsDeliveryToAConsumerWithACustomDeduplicationKey() {
     settings.put("twinbox.consume.key", "attributes.order");
     UUID inPubSub = put("Erika", "{\"order\": \"O-1\"}", null);
     UUID elsewhere = UUID.randomUUID();
@@ -173,7 +173,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void erasingByMessageKeyAlsoErasesTheEventsAndOtherConsumersCopies() {
+  void erasingAMessageAlsoErasesItsEventInTheOutboxAndOtherConsumersCopies() {
     String applied = publishOrder("O-1");
     String repeated = publishOrder("O-1");
     String stored = publishOrder("O-2");
@@ -192,7 +192,8 @@ class EraseTest extends CommandTestBase {
 
     assertThat(count("transactional_inbox WHERE consumer = 'ledger'")).isEqualTo(3);
     assertThat(count("inbox_dead")).isZero();
-    // The audit trail must list the erased event ids, because inbox-history uses it to skip them.
+    // The audit trail must list the ids of the erased events. The command inbox-history reads them
+    // there, so that it does not give erased events to a new consumer.
     assertThat(
             jdbc.queryForList("SELECT unnest(ids) FROM twinbox_audit WHERE id = 1", String.class))
         .contains(applied, repeated, stored, inPubSub);
@@ -219,7 +220,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void aSecondConsumerCanBlockAnEventsDeliveryAfterTheFirstHasErasedItsPayload() {
+  void anEventErasedForOneConsumerCanStillBeErasedForASecondConsumer() {
     String event = publishOrder("O-1");
     jdbc.execute(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'mail', 'orders'), ('twinbox.consume.key', 'mail', 'payload.order')");
@@ -234,7 +235,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void erasureSaysWhatMayBeLeftInAnotherDatabase() {
+  void theEraseCommandWarnsThatAnotherDatabaseMayStillContainTheEvent() {
     settings.put("twinbox.consume.key", "payload.order");
     String event = UUID.randomUUID().toString();
     storeEvent("ledger", "O-1", event);
@@ -272,7 +273,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void onlyASeparateDatabaseHidesATopicsPayloadsFromAnotherTopicsUsers() throws IOException {
+  void aConsumersDatabaseUserCanReadThePayloadsOfOtherTopicsInTheSameDatabase() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     jdbc.execute("CREATE ROLE refunds_consume LOGIN PASSWORD 'r' IN ROLE twinbox_consume");

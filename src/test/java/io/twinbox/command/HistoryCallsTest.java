@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Tests which past events cause a call to the payment provider after {@code inbox-history} has
- * given them to a new consumer. The command runs as {@code twinbox_maintain}, on two databases.
+ * Tests the command {@code inbox-history}, which gives a topic's past events to a new consumer. The
+ * tests check for which of these events the consumer calls the payment provider. The command runs
+ * as {@code twinbox_maintain}, and the outbox and inbox are in separate databases.
  */
 @Tag("slow")
 class HistoryCallsTest extends CommandTestBase {
@@ -78,7 +79,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
-  void ifInboxHistoryRunsTwiceTheSecondRunDecidesWhichCallsAreMade(int charged) {
+  void importingPastEventsAgainOverridesTheEarlierChoiceOfWhichCallsToSkip(int charged) {
     IntStream.range(0, 20).forEach(n -> put("event " + n));
     dispatch();
     repair(charged == 0 ? TAKE_OVER : "inbox-history");
@@ -103,7 +104,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void inboxHistoryForAnExistingConsumerDoesNotWaiveTheCallsOfItsBacklog() {
+  void importingPastEventsForAnExistingConsumerDoesNotSkipTheCallsForItsBacklog() {
     put("old");
     dispatch();
     repair("inbox-history");
@@ -117,7 +118,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void unpublishedEventsThatTheOldSystemHasChargedAreNotChargedAgain() {
+  void eventsFromBeforeTheCutoffTimeCauseNoCallEvenIfTheyArePublishedLater() {
     List<UUID> old = IntStream.range(0, 5).mapToObj(n -> put("old " + n)).toList();
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
     jdbc.update("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE seq = 1");
@@ -141,7 +142,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 25, 50})
-  void aRowsWatermarkDecidesWhetherItsCallIsMadeEvenIfTheRowIsNotEmittedYet(int produced)
+  void sourceRowsFromBeforeTheCutoffTimeCauseNoCallEvenIfTheyAreEmittedLater(int produced)
       throws IOException {
     query(rows("old", produced, LONG_AGO));
     if (produced > 0) {
@@ -154,7 +155,8 @@ class HistoryCallsTest extends CommandTestBase {
       dispatch();
     }
 
-    // --from refers to the time of publishing, so it must not exclude rows with older watermarks.
+    // --from selects events by when they were published. So it must include these events, although
+    // the timestamps of their BigQuery rows are years older.
     String report = repair(TAKE_OVER + " --from=" + Instant.now().minus(Duration.ofDays(8)));
     assertThat(report).contains(" %d will be applied without a call".formatted(produced));
     assertThat(report)
@@ -170,7 +172,8 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aRowsWatermarkDecidesWhetherItsCallIsMadeEvenIfAServiceEmittedTheEvent() throws IOException {
+  void aSourceRowFromBeforeTheCutoffTimeCausesNoCallEvenIfAServiceEmittedItsEvent()
+      throws IOException {
     query(rows("old", 1, LONG_AGO));
     jdbc.execute("SELECT outbox_put('orders', 'old 1', '{}', NULL, 'old 1', 'orders-source')");
 
@@ -179,7 +182,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void theCallsFromOptionNeedsTheQueryFileIfSourceRowsMayBeOlderThanTheCutoff() throws IOException {
+  void aCutoffTimeForCallsIsRejectedIfTheQueryNeededToDateTheEventsIsMissing() throws IOException {
     assertThat(refusal(TAKE_OVER)).contains("has no events yet", "query.sql");
 
     put("from a service");
@@ -204,7 +207,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void theCallsFromOptionIsRejectedIfASourceRowHasChangedOrBeenDeleted() throws IOException {
+  void aCutoffTimeForCallsIsRejectedIfAnEventsSourceRowWasChangedOrDeleted() throws IOException {
     query(rows("changed", 1, LONG_AGO), rows("gone", 1, LONG_AGO), rows("twice", 1, LONG_AGO));
     produce();
     dispatch();
@@ -223,7 +226,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void anEventKeyedByPubSubMessageIdMustBePublishedBeforeItsCallCanBeWaived() {
+  void aConsumerThatDeduplicatesByPubSubIdCannotSkipCallsForUnpublishedEvents() {
     settings.put("twinbox.consume.key", "message-id");
     put("old");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -263,7 +266,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void theFirstEventWithAMessageKeyDecidesTheCallAndAnEventWithoutAKeyIsReported() {
+  void anEventFromBeforeTheCutoffTimeCausesNoCallEvenIfItHasNewerDuplicates() {
     settings.put("twinbox.consume.key", "payload.invoice");
     put("{\"invoice\": 1}");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -283,7 +286,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void inboxHistoryDoesNotWaiveTheCallOfAMessageThatWasDeliveredOrAttempted() {
+  void importingPastEventsDoesNotSkipTheCallForAMessageAlreadyDeliveredOrAttempted() {
     List.of("held back", "attempted", "called", "untouched").forEach(this::put);
     dispatch();
     repair(TAKE_OVER);
@@ -304,7 +307,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void waivingTheCallOfAnUndeliveredEventDoesNotChangeTheOutputOfOtherCommands() {
+  void anUndeliveredEventIsReportedTheSameWhetherOrNotItsCallWillBeSkipped() {
     UUID id = put("old");
     settings.remove("twinbox.reconcile.inbox.url");
     repair("inbox-history --calls-from=" + Instant.now());

@@ -53,7 +53,8 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void pastEventsAreAppliedBeforeNewOnesAndMakeCallsOnlyFromTheGivenTimeOn() throws IOException {
+  void importedPastEventsAreAppliedFirstAndThoseBeforeTheCutoffTimeCauseNoCall()
+      throws IOException {
     jdbc.execute("ALTER TABLE effect ADD n serial");
     topicFile(
         "post.sql",
@@ -170,7 +171,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aHistoryWithMissingEventsIsStoredOnlyWithTheIncompleteOption() throws IOException {
+  void importingPastEventsRequiresTheIncompleteOptionIfSomeWereDeleted() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
@@ -192,7 +193,8 @@ class HistoryCommandTest extends CommandTestBase {
     assertThat(stored(jdbc)).isEmpty();
 
     assertThat(repair("inbox-history --incomplete")).contains("1 stored");
-    // These events have no ordering keys, so a second run cannot reorder them and is allowed.
+    // Running inbox-history again is allowed here. These events have no ordering keys, so they
+    // cannot end up in the wrong order.
     assertThat(repair("inbox-history --incomplete")).contains("0 stored");
     assertThat(stored(jdbc)).containsExactly("kept");
   }

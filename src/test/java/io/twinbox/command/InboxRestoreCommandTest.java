@@ -67,7 +67,8 @@ class InboxRestoreCommandTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void lostMessagesAreStoredInTheOrderOfTheOutbox(boolean sameDatabase) throws IOException {
+  void messagesLostInARestoreAreRecoveredFromTheOutboxInTheirOriginalOrder(boolean sameDatabase)
+      throws IOException {
     if (!sameDatabase) {
       String url = createDatabase();
       inbox = new JdbcTemplate(dataSource(url));
@@ -150,7 +151,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void anEventEmittedAgainIntoARestoredOutboxIsTreatedAsPossiblyChargedAlready()
+  void anEventEmittedAfterAnOutboxRestoreBecomesADeadLetterBecauseItsCallMayBeARepeat()
       throws IOException {
     topicFile("call.camel.yaml", "");
     put("emitted again");
@@ -160,7 +161,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aRepublishedEventCarriesItsCreationTimeOnlyIfItWasPublishedBefore() {
+  void theRepublishCommandAddsACreationTimeAttributeOnlyToPreviouslyPublishedEvents() {
     String published = published("published", null, 0);
     jdbc.execute("UPDATE pubsub_outbox SET created_at = '2026-01-01 10:00:00.5+01'");
     String discarded = put("never published").toString();
@@ -203,7 +204,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void eventsThatTheSubscriptionNeverHadAreLeftOut() {
+  void recoveringLostEventsCanBeLimitedByTimeAndByAttributes() {
     published("early", null, 100);
     published("filtered", null, 30);
     published("wanted", null, 30);
@@ -234,7 +235,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void mistakesThatWouldRepeatCallsAreRefused() throws IOException {
+  void theCommandRefusesToRunWithUnsafeOptionsOrWhileTheConsumerIsRunning() throws IOException {
     String command = RESTORE + " --reason=INC-7 --yes";
     assertThat(run(command.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains("either --stopped or --with-outbox");
@@ -264,9 +265,10 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void callsOfTheSelectedConsumerArePutInDoubtEvenIfTheLocalFolderHasNoCallRoute() {
-    // The consumer is not named in topic.properties, so the command cannot tell which consumer the
-    // folder belongs to, and must ask the database whether `ledger` makes calls.
+  void aRecoveredMessagesCallCountsAsPossiblyMadeEvenIfTheLocalFolderHasNoCallRoute() {
+    // The current folder has no call route, but its topic.properties does not say which consumer it
+    // belongs to. So the command must ask the database whether the selected consumer calls an
+    // external service.
     settings.put("twinbox.consumer", "mail");
     jdbc.execute(
         """

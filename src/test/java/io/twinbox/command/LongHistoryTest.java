@@ -29,7 +29,8 @@ class LongHistoryTest extends CommandTestBase {
   private static final int EVENTS = Integer.getInteger("events", 30_000);
 
   @Test
-  void searchAndReconcileTouchAboutAsManyPagesWithTenTimesTheOldEvents() throws SQLException {
+  void databaseReadsForSearchingAndReconcilingBarelyGrowWithTheNumberOfOldEvents()
+      throws SQLException {
     settings.put("twinbox.consumer", "ledger");
     Map<String, Long> few = pagesWith(EVENTS);
     Map<String, Long> many = pagesWith(10 * EVENTS);
@@ -39,7 +40,10 @@ class LongHistoryTest extends CommandTestBase {
     few.forEach((work, pages) -> assertThat(many.get(work)).as(work).isBetween(1L, pages * 3 / 2));
   }
 
-  /** Creates 10,000 events of today and the old events, a tenth of which still have payloads. */
+  /**
+   * Creates 10,000 events from today, and the given number of older events. Only a tenth of the
+   * older events still have their payloads.
+   */
   private void createHistory(int old) {
     jdbc.execute(
         """

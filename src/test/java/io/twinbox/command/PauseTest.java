@@ -106,7 +106,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void theMaintainRoleMayPauseConsumeDispatchAndProduceAndEachPauseIsAudited() throws IOException {
+  void theMaintenanceDatabaseRoleCanPauseEveryKindOfWorkAndEachPauseIsAudited() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");
@@ -145,7 +145,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void resumeWaitsUntilInboxHistoryHasCommitted() throws Exception {
+  void theResumeCommandWaitsForARunningImportOfPastEventsToCommit() throws Exception {
     repair("pause");
     try (Connection history = dataSource(databaseUrl).getConnection()) {
       InboxCopy.inTransaction(history)
@@ -159,7 +159,7 @@ class PauseTest extends CommandTestBase {
 
   @Test
   @Tag("slow")
-  void aConsumerThatWasPausedBeforeItsFirstStartAppliesItsHistoryFirst() throws Exception {
+  void aConsumerThatStartsPausedAppliesImportedPastEventsBeforeNewEvents() throws Exception {
     jdbc.execute("ALTER TABLE effect ADD n serial");
     pubSub.createTopic(PROJECT, TOPIC);
     pubSub.createSubscription(PROJECT, "another", TOPIC);
@@ -181,7 +181,8 @@ class PauseTest extends CommandTestBase {
       routes.stopRoute(route);
       routes.startRoute(route);
     }
-    // Expire the leases, or a message sent to the stopping subscriber would wait for a minute.
+    // Make Pub/Sub redeliver unacknowledged messages now. A message that it sent while the route
+    // was stopping would otherwise come back only after a minute.
     pubSub.expireLeases();
 
     repair("pause --wait");
@@ -195,8 +196,8 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> backlog() == 0);
     assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))
         .containsExactly("old", "new");
-    // Pause and refresh before stopping: a process does not delete its row in twinbox_process if a
-    // poll is still running, or if it has not read the pause state recently.
+    // A stopping process deletes its row in twinbox_process only if it is idle and has recently
+    // read from the database whether it is paused. Pausing and refreshing ensure both.
     repair("pause --wait");
     pod.getBean("consumePause", Pause.class).refresh();
     stop(pod);
@@ -218,7 +219,10 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> published().size() >= 2);
   }
 
-  /** A pause must not cause redeliveries, because Pub/Sub dead-letters a message after 100. */
+  /**
+   * Pausing a consumer must not cause redeliveries. After 100 deliveries, Pub/Sub would move the
+   * message to its dead-letter topic.
+   */
   @Test
   @Tag("long")
   void aPausedConsumerKeepsItsLeasesSoNoMessageIsDeliveredAgain() {
@@ -228,7 +232,8 @@ class PauseTest extends CommandTestBase {
     IntStream.range(0, 50).forEach(i -> put("event " + i, "{}", "key " + i % 5));
     eventually().until(() -> pubSub.stats().deliveries() >= 50);
 
-    // Wait for four lease extensions per message: one on receipt, and one before each expiry.
+    // Wait until each message's acknowledgement deadline has been extended four times. The client
+    // extends it on receipt, and again whenever it is about to expire.
     eventually().until(() -> pubSub.stats().extendedLeases() >= 4 * 50);
     assertThat(effects()).isEmpty();
     repair("resume");

@@ -80,7 +80,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void anEventInFlightToAnyConsumerMakesTheResultNotFinalInsteadOfDifferent() throws IOException {
+  void aMismatchInTotalsIsInconclusiveWhileAnyConsumerStillAwaitsAnEvent() throws IOException {
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'upstream', 'sales')");
     jdbc.execute("SELECT outbox_put('sales', 'on its way')");
     assertThat(reconcile()).as("%s", out).isEqualTo(4);

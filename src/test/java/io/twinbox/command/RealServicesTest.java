@@ -121,7 +121,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aCallRouteThatFiltersOnAnSqlOutputHeaderFailsBeforeSendingARequest() throws IOException {
+  void aCallRouteThatReadsAnSqlResultFromAHeaderFailsWithAdviceToUseAVariable() throws IOException {
     route(
         "call",
         """
@@ -172,7 +172,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void withoutATokenNothingIsSentAndAReplayIsSafe() throws IOException {
+  void aRequestWhoseAccessTokenIsMissingIsNotSentAndCanBeReplayedLater() throws IOException {
     route("call", Manual.block(PAGE, "A token from a table", "yaml"));
     consume("twinbox.consume.max-attempts=1", "twinbox.consume.repeat-call=0s");
     event("1", "b");
@@ -199,7 +199,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aStatusCodeDeclaredFinalStopsRetriesButDoesNotResolveAnEarlierUnknownOutcome()
+  void aNonRetryableStatusStopsRetriesButAnEarlierAttemptMayStillHaveSucceeded()
       throws IOException {
     route("call", SEND.formatted("?finalStatusCodes=422"));
     AtomicBoolean isFirst = new AtomicBoolean(true);

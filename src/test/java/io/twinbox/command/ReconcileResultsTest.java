@@ -53,7 +53,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void theMigrationDoesNotReopenDifferencesThatAnEarlierNightlyRunClosed() throws IOException {
+  void aSchemaUpgradeDoesNotReportAlreadyResolvedDifferencesInTotalsAgain() throws IOException {
     record("different", false, 1, 5);
     record("balanced", true, 10, 20);
     record("different", false, 2, 6);
@@ -80,7 +80,8 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aNightlyRunIsOverdueTwoNightsAfterItWasEnabledOrLastBalanced() throws IOException {
+  void theNightlyReconcileIsReportedAsOverdueAfterTwoNightsWithoutMatchingTotals()
+      throws IOException {
     expect("{revenue}", false);
     age(100);
     assertThat(metric("reconcile", "unconfirmed_seconds")).containsExactly("null");
@@ -106,8 +107,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void removedTotalsLeaveTheMetricsButANightlyRunWithoutAnyTotalsBecomesOverdue()
-      throws IOException {
+  void aNightlyReconcileWithoutTotalsQueriesCanStillBeReportedAsOverdue() throws IOException {
     record("different", true, 1, 20);
 
     expect("{}", false);

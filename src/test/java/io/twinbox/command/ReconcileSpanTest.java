@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests where reconcile's time range begins. Each test starts with a row booked 3 days ago. */
+/**
+ * Tests how the command {@code reconcile} chooses the start of the time range that it compares.
+ * Each test starts with one BigQuery row whose event was applied three days ago.
+ */
 @Tag("slow")
 class ReconcileSpanTest extends TotalsTestBase {
 
@@ -45,8 +48,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void rowsFromBeforeTheTopicsStartAreComparedOnlyOnRequestAndNoBackfillIsSuggested()
-      throws IOException {
+  void sourceRowsOlderThanTheTopicsStartTimeAreNotComparedByDefault() throws IOException {
     readFrom("usage", daysAgo(5));
     row("old", "EUR", "90", null, now.minusSeconds(5 * 86_400 + 1).toString());
 
@@ -64,7 +66,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void aTopicThatStartsTomorrowHasNoFinalResult() throws IOException {
+  void reconcilingATopicWhoseStartTimeIsInTheFutureIsInconclusive() throws IOException {
     readFrom("usage", daysAgo(-1));
     put("from a service");
 
@@ -97,7 +99,8 @@ class ReconcileSpanTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theDefaultTimeRangeBeginsWhenTheConsumerFirstStarted(boolean beganBeforeTheUpgrade) {
+  void byDefaultTotalsAreComparedFromTheTimeWhenTheConsumerFirstStarted(
+      boolean beganBeforeTheUpgrade) {
     runConsumerSince(beganBeforeTheUpgrade ? null : daysAgo(4));
     row("earlier", "EUR", "90", null, daysAgo(6));
     published("earlier", daysAgo(6), false);
@@ -110,7 +113,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void theTimeRangeIncludesPastEventsThatANewConsumerHasApplied() {
+  void pastEventsThatANewConsumerHasAppliedAreIncludedInTheComparedTotals() {
     runConsumerSince(daysAgo(4));
     row("history", "EUR", "100", "10", daysAgo(20));
     published("history", daysAgo(20), true);
@@ -138,7 +141,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightlyRunBeginsNoLaterThanWhereTheLastBalancedOneEnded() throws IOException {
+  void aNightlyReconcileCoversAllTheTimeSinceTheLastSuccessfulComparison() throws IOException {
     topicFile("topic.properties", PROPERTIES + "twinbox.reconcile.period=day");
     assertThat(result("--scheduled", "--until=" + now.minusSeconds(3 * 86_400 - 1)))
         .isEqualTo("balanced");

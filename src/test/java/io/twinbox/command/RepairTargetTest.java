@@ -101,7 +101,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void withoutAConsumerEraseUsesTheOutboxDatabase() {
+  void theEraseCommandUsesTheOutboxDatabaseIfNoConsumerIsSelected() {
     ownDatabase();
     settings.remove("twinbox.consumer");
 
@@ -169,7 +169,7 @@ class RepairTargetTest extends CommandTestBase {
     assertThat(commit(replay)).isOne();
     assertThat(err.toString()).contains("use --consumer=mail");
 
-    // Select no consumer, as when the command runs in a topic's or the project's folder.
+    // Clear the consumer setting, as if the command ran outside any consumer's folder.
     settings.put("twinbox.consumer", "");
     assertThat(repair(replay)).endsWith("1\n");
     assertThat(commit("inbox-replay")).as("without ids, it needs a consumer").isOne();
@@ -197,7 +197,8 @@ class RepairTargetTest extends CommandTestBase {
     String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=1";
     assertThat(out.toString()).contains(" java -jar twinbox.jar %s\n".formatted(command));
 
-    // Outside the project, --consumer cannot find the folder, so reconcile must print its path.
+    // The option --consumer finds a consumer's folder only from inside the project. When reconcile
+    // runs elsewhere, the repair command that it suggests must include the path.
     settings.put("twinbox.topic-dir", topicDir.getRoot().toString());
     run("reconcile", folder.toString());
     assertThat(out.toString())

@@ -62,7 +62,8 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
         """,
         error);
-    // call_repeat skips a call if one of its requests has succeeded, as in the second test case.
+    // Tell Twinbox that the call was never made. In the second test case this has no effect,
+    // because one of the call's requests has already succeeded.
     jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
 
     assertThat(repair("restore")).contains("The hold has ended");
@@ -86,7 +87,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aConsumerWhoseLostEventsCannotBeDeterminedIsPausedAndItsRepairCommandIsShown()
+  void theRestoreCommandPausesAConsumerIfItCannotTellWhichEventsTheConsumerLost()
       throws IOException {
     consumer("filtered", TOPIC);
     consumer("elsewhere", "other");
@@ -121,7 +122,8 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aConsumerAddedAfterTheBackupIsPausedEvenIfOnlyItsMaintainProcessHasRun() throws IOException {
+  void theRestoreCommandPausesAConsumerAddedAfterTheBackupEvenIfItNeverReadAMessage()
+      throws IOException {
     jdbc.execute(
         "INSERT INTO twinbox_retention VALUES ('orders', 'new', '30 days'), ('orders', '', '30 days')");
     emit("lost");
@@ -153,7 +155,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void printedCommandsUnsetTheInboxUrlForAConsumerInTheOutboxDatabase() {
+  void suggestedCommandsOverrideAnInboxUrlThatPointsToTheWrongDatabase() {
     emit("lost");
     settings.put("twinbox.reconcile.inbox.url", createDatabase());
     settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
@@ -175,7 +177,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void inboxHistoryAfterARestoreKeepsReemittedEventsInDoubt() {
+  void anEventMarkedAsAPossibleDuplicateKeepsTheMarkWhenImportedForANewConsumer() {
     repair("restore");
     jdbc.execute(
         """
@@ -195,7 +197,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theDatabaseStaysOnHoldUntilEachSourceQueryHasRunAgain() {
+  void theRestoreCommandFailsUntilTheLostRowsHaveBeenReadFromBigQueryAgain() {
     String run =
         """
         INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, started_at, finished_at)
@@ -229,7 +231,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anUndetectedRestoreNeedsTheBackupTimeAsAnOption() {
+  void theRestoreCommandNeedsTheBackupTimeIfTheRestoreWasNotDetectedAutomatically() {
     jdbc.execute("DELETE FROM twinbox_database");
     emit("lost");
     String backup = "--backup=" + Instant.now().minusSeconds(48 * 3600);
@@ -243,7 +245,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void inboxRestoreReleasesOneConsumerAndDispatchResumesAfterTheLastConsumer() {
+  void afterARestorePublishingResumesOnlyWhenEveryConsumersInboxHasBeenRecovered() {
     consumer("ledger", TOPIC);
     emit("lost");
     String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
@@ -274,7 +276,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anEventThatWasDiscardedAtTheBackupIsInDoubtIfItIsRepublished() {
+  void theRestoreCommandMarksEvenDiscardedEventsAsPossiblyPublishedAlready() {
     String id = emit("discarded");
     repair("outbox-discard --ids=" + id);
     jdbc.execute("UPDATE pubsub_outbox SET created_at = now() - interval '1 day'");
@@ -302,7 +304,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theOutputNamesConsumersThatStayPausedAndSuggestsOnlyRepairsThatWork() throws IOException {
+  void theRestoreCommandListsPausedConsumersAndSuggestsOnlyApplicableRepairs() throws IOException {
     String key = emit("lost");
     consumer("mail", "mails");
     jdbc.execute(
@@ -366,7 +368,9 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
     }
     emit("after");
 
-    // outbox_doubt must be stored in the rows, because version 0.7.0 does not add it on publishing.
+    // The attribute outbox_doubt warns consumers that an event's call may have been made already.
+    // It must be stored in the outbox rows, because a pod of version 0.7.0 would not add it when it
+    // publishes them.
     assertThat(count("pubsub_outbox WHERE attributes ->> 'outbox_doubt' IS NOT NULL")).isEqualTo(2);
     start("dispatch");
     eventually().until(() -> count("pubsub_outbox_queue") == 0);

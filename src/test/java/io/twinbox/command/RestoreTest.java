@@ -60,7 +60,8 @@ class RestoreTest extends RestoreTestBase {
       eventually().until(() -> count("transactional_inbox") == 40);
       assertThat(mails).containsExactlyInAnyOrderElementsOf(applied());
 
-      // Events emitted after the restore are not in doubt, so their mails need no operator.
+      // Events that are new since the restore cannot have caused a mail yet. So their mails are
+      // sent without waiting for an operator's decision.
       emitAndApply(5);
       eventually().until(() -> mails.size() == 25);
     }
@@ -112,8 +113,8 @@ class RestoreTest extends RestoreTestBase {
         .until(
             () -> count("inbox_dead") == 2 && backlog() == 0 && count("pubsub_outbox_queue") == 0);
 
-    // The event was charged under its old id, so delivering, replaying or settling it under its new
-    // id must not charge it again.
+    // Since the restore, the same event exists under two ids, and it was already charged under the
+    // old one. Neither delivering nor repairing the copy with the new id may charge it again.
     repair("inbox-replay --ids=" + newId);
     eventually().until(() -> count("inbox_dead WHERE NOT replay") == 2);
     assertThat(commit("call-settle --others=make " + exportCharges())).isOne();
@@ -127,7 +128,8 @@ class RestoreTest extends RestoreTestBase {
 
   @Test
   void aRestoredConsumerDatabaseRecoversItsLostEventsFromTheOutbox() throws Exception {
-    // The consumer records its idempotency key suffix /charge, so call-settle needs no --suffix.
+    // This route appends /charge to the idempotency key. Twinbox records that suffix, so the
+    // operator does not have to pass it to call-settle with --suffix.
     topicFile(
         "call.camel.yaml",
         """
@@ -158,7 +160,7 @@ class RestoreTest extends RestoreTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void restoringAConsumerAddedAfterTheBackupChargesNoPastEventAndLosesNoPayment(
+  void restoringABackupFromBeforeAConsumerExistedNeitherRepeatsNorLosesItsCharges(
       boolean repeatsHistory) throws Exception {
     inboxUrl = databaseUrl;
     inbox = jdbc;
@@ -167,8 +169,8 @@ class RestoreTest extends RestoreTestBase {
     emit("waived", null);
     String charged = emit("charged", null);
     eventually().until(() -> count("pubsub_outbox_queue") == 0);
-    // Simulate restoring a backup from before the consumer existed. In the lost time, the consumer
-    // charged only one of the two events.
+    // Simulate restoring a backup that was taken before the consumer existed. Between the backup
+    // and the restore, the consumer had charged only one of the two events.
     jdbc.execute("UPDATE twinbox_database SET tables = 'other'");
     startConsume();
 
@@ -197,7 +199,8 @@ class RestoreTest extends RestoreTestBase {
   }
 
   @Test
-  void aCallInFlightWhenARestoreIsDetectedKeepsItsResponseAndWaitsForAReplay() throws Exception {
+  void aResponseThatArrivesAfterARestoreIsDetectedIsSavedUntilItsMessageIsReplayed()
+      throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1);
     provider.hold();

@@ -73,7 +73,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void schedulingAcceptsTheSameTypesAsOutboxPutAndReportsAChangedPayload() {
+  void anEventCanBeScheduledWithATextBinaryOrJsonPayload() {
     for (String payload :
         List.of("'{}'", "'{}'::text", "'{}'::bytea", "'{}'::json", "'{}'::jsonb")) {
       jdbc.execute(
@@ -120,7 +120,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
         "SELECT outbox_put('orders', 'x', event_key => '1')",
         "DELETE FROM pubsub_outbox_scheduled WHERE event_key = '1'"
       })
-  void anOpenTransactionDelaysOnlyTheEventsOfOneOrderingKeyAndKeepsTheirOrder(String sql)
+  void aLockedScheduledEventDelaysOnlyTheEventsWithTheSameOrderingKey(String sql)
       throws SQLException {
     jdbc.execute(
         "SELECT outbox_schedule('orders', n::text, '{}', 'a', n::text, due_at => to_timestamp(n)) FROM generate_series(100, 1, -1) AS n");
@@ -218,7 +218,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aZeroDateAsTheDueTimeGetsAWarningAndIsDueAtOnce() throws SQLException {
+  void anEventScheduledForAnImplausiblyOldDateIsDueAtOnceAndCausesAWarning() throws SQLException {
     String schedule = "SELECT outbox_schedule('orders', 'x', event_key => '%s', due_at => '%1$s')";
     try (Connection session = dataSource(databaseUrl).getConnection();
         Statement statement = session.createStatement()) {
@@ -245,7 +245,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void aConsumerGetsNoNewTopicNameWhileTheOldNameHasUnpublishedEvents() {
+  void aConsumerCannotSwitchTopicsWhileTheOldTopicHasUnpublishedEvents() {
     String accept = "accept-name --setting=topic.name --used-by=charges --value=sales";
     schedule("later", "30 days", null);
     emit("queued");

@@ -53,7 +53,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aSourceIsReportedAsDelayedFromAMissedScheduledRunUntilProduceSucceeds() throws Exception {
+  void aQueryThatMissedItsScheduledRunIsReportedAsDelayedUntilARunSucceeds() throws Exception {
     topicFile("query.sql", QUERY);
     ConfigurableApplicationContext maintain = start("maintain", RARELY);
     eventually().until(() -> count("produce_schedule WHERE due_at > now()") == 1);

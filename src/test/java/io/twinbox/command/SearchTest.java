@@ -64,7 +64,7 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void repairsDoNotMatchKeyPrefixesAndEraseRemovesTheEventKey() throws IOException {
+  void theEraseAndDiscardCommandsMatchOnlyCompleteEventKeys() throws IOException {
     String id = emit("INV-77/issued");
     jdbc.execute("SELECT outbox_put('orders', 'changed', event_key => 'INV-77/issued')");
 

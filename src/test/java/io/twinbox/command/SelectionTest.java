@@ -92,8 +92,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void aRepairAffectsOnlyTheSelectedConsumerAndTheSuggestedCommandKeepsTheSelection()
-      throws IOException {
+  void aRepairAffectsOnlyTheConsumerSelectedOnTheCommandLine() throws IOException {
     repair("inbox-replay --topic stock --consumer ledger");
     assertThat(replayed()).containsExactly("stock-ledger");
     String advice = "--topic=stock --consumer=ledger outcome --repair=1";
@@ -134,7 +133,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void aConsumerWithoutALocalFolderGetsItsTopicAndKeySettingFromTheDatabase() throws IOException {
+  void theSettingsOfAConsumerWithoutALocalFolderAreReadFromTheDatabase() throws IOException {
     moveToAPod();
     assertThat(rows("who --consumer mail", "who")).containsExactly("mails|mail|attributes.mail_id");
     jdbc.execute(
@@ -152,7 +151,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void assigningMessageKeysIsRejectedIfTheConsumerHasSeveralRecordedKeySettings()
+  void theAssignKeyCommandFailsIfItCannotTellWhichFieldTheConsumerUsesAsItsKey()
       throws IOException {
     moveToAPod();
     jdbc.update(

@@ -85,7 +85,7 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
-  void theTimeRangeEndsBeforeAnEventInFlightAndAnOlderDifferenceIsReported(String keyParts)
+  void totalsAreComparedOnlyForTheTimeBeforeAnEventThatIsNotYetApplied(String keyParts)
       throws Exception {
     topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
     String key = keyParts.equals("payload.id") ? "late" : event.toString();
@@ -125,8 +125,8 @@ class SettledTotalsTest extends TotalsTestBase {
         "UPDATE transactional_inbox_consumer SET seen_at = now() - interval '2 minutes'",
         "DELETE FROM transactional_inbox_consumer"
       })
-  void aBacklogMakesTheResultNotFinalButAnOlderDifferenceIsReported(String pausedResumedOrDown)
-      throws Exception {
+  void aConsumersBacklogMakesReconcilingInconclusiveUnlessOlderTotalsDiffer(
+      String pausedResumedOrDown) throws Exception {
     publishTwentyMinutesAgo();
     jdbc.execute(pausedResumedOrDown);
 
@@ -140,7 +140,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void theResultIsNotFinalJustAfterAConsumerRestarts() {
+  void aMissingEventIsNotReportedAsADifferenceJustAfterItsConsumerRestarts() {
     publishTwentyMinutesAgo();
     jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
 
@@ -197,7 +197,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aSumThatIncludesATooRecentRowIsNotComparedAndItsOldDifferenceStaysOpen() throws Exception {
+  void aKnownMismatchInASumStaysReportedWhileTheSumIsTooRecentToCompareAgain() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
@@ -214,7 +214,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void failingAndHeldBackMessagesDoNotHideALaterDifference() throws Exception {
+  void stuckMessagesDoNotPreventComparingTheTotalsOfLaterEvents() throws Exception {
     row("after it", "EUR", "1", "1.01", ago(90).toString());
     publish();
     store(jdbc, event.toString(), 3);
@@ -229,7 +229,8 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void theTimeRangeEndsBeforeTheRangeOfABackfillWhoseEventsAreInFlight() throws Exception {
+  void totalsForABackfilledPeriodAreNotComparedWhileItsEventsAreStillBeingDelivered()
+      throws Exception {
     produceRun("a range", 5);
     row("backfilled", "EUR", "1", null, ago(400).toString());
     row("before it", "EUR", "1", "1", ago(500).toString());
@@ -238,7 +239,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightlyRunDoesNotCloseADifferenceThatLiesAfterItsTimeRange() throws Exception {
+  void aNightlyReconcileDoesNotClearAMismatchInAPeriodThatItDidNotCompare() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     row("before the backfill", "EUR", "1", "1", ago(500).toString());
     jdbc.execute("UPDATE booking SET amount = 10.01 WHERE customer = 'early'");
@@ -256,7 +257,7 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @CsvSource({"produce, orders", "dispatch, orders", "consume, ledger"})
-  void ifAPausePreventsAFinalResultTheReasonNamesThePause(String part, String name) {
+  void ifAPauseMakesReconcilingInconclusiveTheOutputNamesThePause(String part, String name) {
     jdbc.update(
         "INSERT INTO twinbox_pause (part, name, reason) VALUES (?, ?, 'INC-7'), ('consume', 'another', 'INC-8')",
         part,
@@ -267,7 +268,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aComparisonThatEndsDaysAgoCountsAsBalancedOnlyIfNoProduceRunIsOverdue() throws Exception {
+  void matchingTotalsAreInconclusiveIfTheSourceQueryIsDaysBehindSchedule() throws Exception {
     row("old", "EUR", "1", "1", ago(10_000).toString());
     jdbc.execute(
         "UPDATE produce_run SET started_at = started_at - interval '72 h', finished_at = finished_at - interval '72 h'");
@@ -282,14 +283,14 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void theResultIsNotFinalUntilTheEventsOfTheFirstProduceRunAreApplied() throws Exception {
+  void reconcilingIsInconclusiveUntilTheEventsOfTheFirstQueryRunAreApplied() throws Exception {
     jdbc.execute("DELETE FROM produce_run WHERE started_at < now() - interval '1 h'");
 
     assertResult("not final", null);
   }
 
   @Test
-  void afterAFailedProduceRunTheResultIsNotFinalAndNamesTheFailure() {
+  void reconcilingAfterAFailedQueryRunIsInconclusiveAndNamesTheFailure() {
     jdbc.execute("UPDATE produce_run SET error = 'LIMIT'");
 
     assertResult("not final", null);

@@ -75,7 +75,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void aRequestWithAMisspeltFieldIsSentOnceAfterTheFix() throws IOException {
+  void aRequestThatReadsAMisspeltFieldIsSentOnlyAfterTheRouteIsCorrected() throws IOException {
     replayAfterFixing(REFUND);
 
     eventually().until(() -> count("effect") == 1);
@@ -85,8 +85,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void aCallThatFailedAfterItsFirstRequestSucceededNeedsAResponseFromAnOperator()
-      throws IOException {
+  void ifOnlyTheFirstOfACallsRequestsSucceededAnOperatorMustSupplyTheResponse() throws IOException {
     replayAfterFixing(
         "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
     awaitDeadLetter();
@@ -123,7 +122,7 @@ class SilentMistakesTest extends CommandTestBase {
         "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
         "call | " + REFUND + " | The request was not sent"
       })
-  void aSilentMistakeFailsATestOnlyInTheNewEditionAndCheckSuggestsThatEdition(
+  void aMissingFieldOrAnUpdateOfNoRowsFailsATestOnlyIfTheProjectOptsIntoNewerRules(
       String route, String steps, String error) throws IOException {
     route("", route, steps);
     topicFile(
@@ -155,7 +154,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void checkWarnsIfTheHandlerRequiresAnEventTypeButTheCallOnlyChecksForNull() throws IOException {
+  void theCheckCommandWarnsIfACallIsMadeForEventTypesThatTheHandlerRejects() throws IOException {
     String ofType = "validate: {simple: \"${header.type} == 'placed'\"}";
     route("", "handle", ofType);
     route("", "call", "validate: {simple: '${header.type} != null'}, " + REFUND);

@@ -47,7 +47,8 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aGroupOfFailuresShowsOrderingKeysEvenForAnUnorderedConsumer() throws IOException {
+  void failedMessagesAreListedWithTheirOrderingKeysEvenIfTheConsumerIgnoresOrder()
+      throws IOException {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, attempts, due_at, reason)
@@ -125,7 +126,8 @@ class StuckEventsTest extends CommandTestBase {
       assertThat(rows("inbox-replay --reason=why --ids=" + nothing, "requested"))
           .containsExactly("0");
     }
-    // An event has one message per consumer, so its id selects nothing if no consumer is set.
+    // Each consumer has its own message for an event. So an event id alone, without a consumer,
+    // must not select any message.
     settings.put("twinbox.consumer", "");
     assertThat(rows("inbox-discard --reason=why --ids=" + id(7), "discarded")).containsExactly("0");
   }
@@ -164,7 +166,8 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("applied 1\n", "failed again 1 still bad\n");
     assertThat(rows("outcome --repair=1", "outcome", "count")).containsExactly("applied 1");
-    // The audit trail must find the repair by event key, although the stored message is deleted.
+    // Searching the audit trail by event key must still find the replay, although the replayed
+    // message has since been applied and deleted.
     assertThat(rows("audit --ids=E-1", "repair", "name")).containsExactly("1 ledger");
 
     // Simulate how version 0.6.0 records a wait for a lock, which must not count as a failure.
@@ -281,7 +284,8 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aMessageThatIsDiscardedAfterItsCallStaysVisible() throws IOException {
+  void aMessageDiscardedAfterItsExternalCallWasAttemptedIsCountedSeparatelyInReports()
+      throws IOException {
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('ledger', ?)",
         id(1));

@@ -256,7 +256,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aTestCannotCommit() throws IOException {
+  void aCommitStatementInATestsSchemaFileIsRejected() throws IOException {
     file("business-tables.sql", "CREATE TABLE committed (item text);\nCOMMIT");
 
     assertThat(test("- name: commits")).contains("business-tables.sql:1: EXECUTE of transaction");

@@ -17,7 +17,8 @@ class TopicMoveTest extends CommandTestBase {
     String id = jdbc.queryForObject(emit, String.class, "before", "1");
     eventually().until(() -> count("effect") == 1 && count("pubsub_outbox_queue") == 0);
     stop(running().get(0));
-    // Simulate the expiry of the old subscription's lease, so that a new one can use the consumer.
+    // A consumer's name stays reserved for its old subscription for a while. Delete that
+    // reservation, so that the consumer can switch to a new subscription at once.
     jdbc.execute("DELETE FROM transactional_inbox_consumer");
 
     pubSub.createTopic(PROJECT, "sales");

@@ -242,7 +242,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void withoutAFolderArgumentReconcilePrintsJsonAsAListOfEventStates() throws Exception {
+  void theReconcileCommandsJsonOutputListsEventStatesIfNoFolderIsGiven() throws Exception {
     row("a", "EUR", "100", "10", JANUARY);
     put("queued");
 

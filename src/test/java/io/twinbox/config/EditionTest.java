@@ -33,7 +33,8 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aMissingCostRelatedSettingIsANoteWithoutAnEditionAndAWarningWithOne() throws IOException {
+  void aMissingSafetySettingFailsAStrictCheckOnlyIfTheProjectOptsIntoNewerRules()
+      throws IOException {
     topicFile("topic.properties", PROVIDER);
     assertThat(checkStrictly(0))
         .containsPattern("note: .*Set twinbox.produce.from.*has run already.*1970-01-01T00:00:00Z")
@@ -42,8 +43,8 @@ class EditionTest extends TwinboxTest {
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
     assertThat(checkStrictly(1)).contains(": 2 warnings", "found: 2");
 
-    // A setting counts as set even if it has the default value, is spelled in camel case, or refers
-    // to a variable that exists only in production.
+    // The check demands that these two settings are set explicitly. It must accept a value that
+    // equals the default, a name in camel case, and a variable that exists only in production.
     String choices = "twinbox.produce.from=${START}\ntwinbox.consume.repeatCall=23h\n";
     topicFile("topic.properties", PROVIDER + CURRENT + choices);
     assertThat(checkStrictly(0)).doesNotContain("Set twinbox");
@@ -59,8 +60,8 @@ class EditionTest extends TwinboxTest {
           {choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}}     | false
           {validate: {simple: "${variable.response} != null"}}                    | false
           """)
-  void checkNotesACallThatIsAlsoMadeForEventsThatTheHandlerFiltersOut(String step, boolean isNoted)
-      throws IOException {
+  void theCheckCommandPointsOutThatACallIsAlsoMadeForEventsThatTheHandlerSkips(
+      String step, boolean isNoted) throws IOException {
     topicFile("topic.properties", PROVIDER);
     topicFile("handle.camel.yaml", "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));
 
@@ -68,7 +69,8 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aFolderWithAnEditionDoesNotStartUntilTheRequiredSettingsAreSet() throws IOException {
+  void aTopicThatOptsIntoNewerRulesDoesNotStartWithoutTheSettingsThatTheyRequire()
+      throws IOException {
     topicFile("topic.properties", PROVIDER + CURRENT);
     createTopicAndSubscription();
 

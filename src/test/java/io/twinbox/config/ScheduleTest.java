@@ -35,7 +35,7 @@ class ScheduleTest {
     "10 4 30 2 * UTC, no existing date",
     "0 2 29 * * Europe/Amsterdam, daylight saving"
   })
-  void refusesWhatACronJobWouldRejectSkipOrReadDifferently(String text, String problem) {
+  void aScheduleIsRejectedIfAKubernetesCronJobWouldNotRunItAsWritten(String text, String problem) {
     assertThatThrownBy(() -> new Schedule(text)).hasMessageContainingAll(text, problem);
   }
 

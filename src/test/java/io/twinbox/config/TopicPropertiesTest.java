@@ -147,8 +147,8 @@ class TopicPropertiesTest {
                   .formatted(
                       problems.get(written),
                       keep.formatted(exact, correct.getOrDefault(written, "stock"))));
-      // The error suggests a name with visible escapes, which keeps the value that Spring read in
-      // earlier versions. The suggested name must pass the check.
+      // The error suggests writing the consumer's name with explicit escapes, so that the name
+      // stays exactly as earlier versions read it. That spelling must pass the check.
       ConfigurableEnvironment kept = load("twinbox.consumer=" + exact);
       assertThat(findings(kept)).isEmpty();
     }

@@ -19,7 +19,7 @@ class BacklogTest extends TwinboxTest {
   private static final int EVENTS = 20_000;
 
   @Test
-  void eachEventIsAppliedOnceDespiteDuplicatesFailingCopiesAndAKilledPod() {
+  void eachEventIsAppliedOnceDespiteDuplicatesHandlerFailuresAndAKilledPod() {
     createTopicAndSubscription();
     jdbc.execute("ALTER TABLE effect ADD CHECK (what <> 'fails')");
     try (TwinboxProcess killed = pod("killed");

@@ -23,7 +23,8 @@ class ConnectionsTest extends TwinboxTest {
   }
 
   @Test
-  void lockWaitsAreCancelledEvenIfConcurrencyReachesThePoolsSize() throws Exception {
+  void handlersWaitingForALockAreCancelledEvenIfThereAreAsManyAsPooledConnections()
+      throws Exception {
     createTopicAndSubscription();
     start(
         "consume",
@@ -40,10 +41,14 @@ class ConnectionsTest extends TwinboxTest {
     }
   }
 
-  /** The handlers block for 12 seconds, because Camel's throttle would admit more after 10. */
+  /**
+   * Blocks the handlers for 12 seconds. If the concurrency limit relied on Camel's throttle, extra
+   * handlers would start after 10 seconds.
+   */
   @Test
   @Tag("long")
-  void theConcurrencyLimitHoldsForSlowHandlersOfMessagesWithCalls() throws Exception {
+  void slowHandlersStayWithinTheConcurrencyLimitInAConsumerThatMakesExternalCalls()
+      throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
         "CREATE FUNCTION gated() RETURNS text LANGUAGE plpgsql AS $$ BEGIN IF nextval('runs') > 1 THEN %s END IF; RETURN ''; END $$; CREATE SEQUENCE runs"

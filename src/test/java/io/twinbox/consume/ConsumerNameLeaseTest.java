@@ -15,7 +15,7 @@ class ConsumerNameLeaseTest extends TwinboxTest {
 
   /** If two subscriptions shared a consumer name, only one of them would apply each event. */
   @Test
-  void aSubscriptionIsNotReadWhileAnotherSubscriptionUsesItsConsumerName() throws Exception {
+  void ifTwoSubscriptionsShareAConsumerNameOnlyOneIsReadAtATime() throws Exception {
     createTopicAndSubscription();
     pubSub.createSubscription(PROJECT, "orders-copy", TOPIC);
     start("dispatch,consume");
@@ -32,7 +32,8 @@ class ConsumerNameLeaseTest extends TwinboxTest {
     assertThat(copy.getBean(PubSubHealthIndicator.class).health().getDetails().toString())
         .contains("Set another twinbox.consumer");
 
-    // A renamed subscription is read when the processes of the old one have ended.
+    // Once the first subscription's process has stopped, the second subscription can take over the
+    // consumer name. This is what happens when a user renames a subscription.
     stop(running().get(0));
     jdbc.execute("DELETE FROM transactional_inbox_consumer");
     copy.getBean(ConsumerNameLease.class).renew();

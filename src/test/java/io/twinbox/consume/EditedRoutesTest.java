@@ -45,7 +45,10 @@ class EditedRoutesTest extends TwinboxTest {
   private static final String MISHANDLED =
       "The built-in routes did not apply the message exactly once. See docs/edit-built-in-routes.md";
 
-  /** Abbreviations for YAML in the edits. ODD and OTHER limit an edit to the message "odd". */
+  /**
+   * Abbreviations for the YAML snippets in the test cases. ODD is a condition that matches only the
+   * message with the id "odd", and OTHER matches all other messages.
+   */
   private static final Map<String, String> SHORT =
       Map.of(
           "ODD", "simple: \"${header.outbox_id} == 'odd'\"",
@@ -395,7 +398,8 @@ class EditedRoutesTest extends TwinboxTest {
               message(payload, Map.of("outbox_id", "odd"), ""),
               message("other", Map.of("outbox_id", "other"), "")));
       MessageScheduler lanes = camel.getRegistry().findSingleByType(Workers.class).lanes();
-      eventually().untilAsserted(() -> assertThat(lanes).extracting("ready", COLLECTION).hasSize(2));
+      eventually()
+          .untilAsserted(() -> assertThat(lanes).extracting("ready", COLLECTION).hasSize(2));
     }
     awaitAcknowledgements();
   }

@@ -53,7 +53,8 @@ public final class ManualWorkers {
   }
 
   /**
-   * Attempts a stored message and its successors, and returns whether any message was due.
+   * Tries to apply a stored message that is due, and then the messages that were waiting behind it.
+   * Returns whether any message was due.
    *
    * @param replay runs replay.camel.yaml
    */
@@ -99,7 +100,10 @@ public final class ManualWorkers {
       route.accept(delivery);
     }
 
-    /** Returns false, so that the worker does not retry when storing a message fails. */
+    /**
+     * Reports the source as closed, so that the worker gives up if it cannot store a failed
+     * message. With an open source, it would retry.
+     */
     @Override
     public boolean isOpen() {
       return false;

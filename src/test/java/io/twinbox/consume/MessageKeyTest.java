@@ -113,11 +113,12 @@ class MessageKeyTest {
   }
 
   /**
-   * An overlong attribute must not be hashed into a key: version 0.3.0 treats it as missing, so an
-   * operator may already have assigned a different key.
+   * If the message key is a single attribute whose value is too long, the key counts as missing, as
+   * in version 0.3.0. Hashing the value instead could give a message a second key, because an
+   * operator may already have assigned one by hand.
    */
   @Test
-  void anOverlongKeyIsHashedOnlyIfItHasSeveralParts() {
+  void anOverlongCompositeKeyIsHashedButAnOverlongSimpleKeyCountsAsMissing() {
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256)))).hasSize(256);
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256) + "x"))).isNull();
     assertThat(key("message-id,attributes.a", "", Map.of("a", "x".repeat(195)))).hasSize(200);
@@ -171,7 +172,7 @@ class MessageKeyTest {
   }
 
   @Test
-  void theKeyAttributeSettingNamesOneAttributeAndMustAgreeWithTheKeySetting() {
+  void theTwoSettingsThatDefineTheMessageKeyMustNotContradictEachOther() {
     assertThat(KeyProperties.of(settings("attributes.outbox_id", "a, b")).parts())
         .containsExactly("attributes.a, b");
     assertThat(KeyProperties.of(settings("attributes.id", "id")).parts())

@@ -88,9 +88,12 @@ class MessageSchedulerTest {
     next("second");
   }
 
-  /** Pods must drain some ordering keys, because Pub/Sub moves only drained keys to new pods. */
+  /**
+   * Pub/Sub moves an ordering key to a new pod only when none of the key's messages is outstanding.
+   * So a pod must finish all messages of some keys, or new pods would get no work.
+   */
   @Test
-  void someOrderingKeysAreDrainedFirstWhileTheRestAreServedRoundRobin()
+  void oneOrderingKeyGetsPriorityUntilItsQueueIsEmptyWhileTheOthersTakeTurns()
       throws InterruptedException {
     scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
@@ -114,7 +117,10 @@ class MessageSchedulerTest {
     next("B2");
   }
 
-  /** Claiming a stored message counts as an attempt, which a pause must not waste. */
+  /**
+   * Claiming a stored message uses up one of its limited attempts. If a pause then kept the message
+   * from being processed, that attempt would be wasted.
+   */
   @Test
   void aStoredMessageThatWasClaimedBeforeAPauseIsStillProcessed() throws InterruptedException {
     scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
@@ -132,7 +138,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void newAndStoredMessagesGetPermitsAlternately() throws InterruptedException {
+  void newMessagesAndRetriesOfStoredMessagesTakeTurns() throws InterruptedException {
     add("first", "", 0);
     add("second", "", 0);
 
@@ -144,7 +150,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void newMessagesWaitForStoredMessagesOfTheirOrderingKeyUnlessTooManyAreWaiting()
+  void aNewMessageWaitsForRetriesWithTheSameOrderingKeyUnlessItsQueueIsTooLong()
       throws InterruptedException {
     addStored("first", "C");
     add("fresh", "C", 0);
@@ -163,7 +169,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void messagesBehindAPostponedMessageOfTheirOrderingKeyAreHeldBackInOneBatch()
+  void whenAMessageIsPostponedThoseQueuedWithTheSameOrderingKeyAreSetAsideTogether()
       throws InterruptedException {
     IntStream.range(0, 4).forEach(i -> add("event " + i, "C", 0));
     Assignment failed = next("event 0");
@@ -177,10 +183,14 @@ class MessageSchedulerTest {
     assertThat(next("later").messages().get(0).isHeldBack()).isFalse();
   }
 
-  /** During an outage, the only permit to call is returned unused if no stored message is due. */
+  /**
+   * While an external service is down, the rate limiter rarely permits a call. The poll for stored
+   * messages may take the only permit, find nothing to do, and give it back. A waiting message can
+   * then start earlier than the limiter predicted.
+   */
   @Test
   @Timeout(180)
-  void aWaitingMessageStartsWhenAPermitIsAvailableEarlierThanExpected()
+  void aThrottledMessageStartsEarlyIfTheThrottlingEndsSoonerThanExpected()
       throws InterruptedException {
     doReturn(Duration.ofHours(1).toNanos(), Duration.ofHours(1).toNanos(), 0L)
         .when(throttle)

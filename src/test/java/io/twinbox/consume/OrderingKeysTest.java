@@ -19,9 +19,13 @@ import org.junit.jupiter.api.Test;
 
 class OrderingKeysTest extends TwinboxTest {
 
-  /** Pub/Sub's client delivers on another thread, so a keep-alive can overtake a message. */
+  /**
+   * Pub/Sub's keep-alive responses do not say that the subscription is ordered. Google's client
+   * delivers messages on another thread, so a keep-alive can be processed before an earlier
+   * message. That message must still keep its ordering key.
+   */
   @Test
-  void aKeepAliveDoesNotTakeTheOrderingKeyOffAMessage() {
+  void aMessageKeepsItsOrderingKeyIfAPubSubKeepAliveResponseOvertakesIt() {
     createTopicAndSubscription(true);
     pubSub.faults().sendKeepAlives();
     publish(List.of(message("event", Map.of(), "customer")));

@@ -83,7 +83,8 @@ class OtherPublishersTest {
   }
 
   @Test
-  void eachEventHasAKeyOfItsOwnThatItKeepsWhenItIsPublishedAgain() throws IOException {
+  void theDocumentedKeySettingForEachThirdPartyPublisherIdentifiesItsEventsUniquely()
+      throws IOException {
     Map<String, String> settings =
         Pattern.compile("(?m)^\\| ([A-Z][^|]*) \\| `((?:attributes|payload|message)\\S+)` \\|$")
             .matcher(Files.readString(Path.of("docs/other-publishers.md")))

@@ -50,13 +50,17 @@ class SerializableTest extends TwinboxTest {
     topicFile(
         "topic.properties",
         "spring.datasource.hikari.transaction-isolation=TRANSACTION_SERIALIZABLE");
-    // Serialization conflicts must not lengthen the backoff, which grows with "failures".
+    // The delay before a retry grows with the column "failures". This constraint checks that
+    // repeated serialization conflicts do not increase that column.
     jdbc.execute(
         "ALTER TABLE transactional_inbox_dead_letter ADD CHECK (failures <= 1 OR reason !~ 'serialize')");
     createTopicAndSubscription(true);
   }
 
-  /** Starts a pod with max-attempts=1, so that a wrongly counted conflict causes a dead letter. */
+  /**
+   * Starts a pod that allows only one attempt per message. If a serialization conflict wrongly
+   * counted as an attempt, the test would see a dead letter.
+   */
   private void startPod(int batchSize) {
     start("consume", "twinbox.consume.max-attempts=1", "twinbox.consume.batch-size=" + batchSize);
   }

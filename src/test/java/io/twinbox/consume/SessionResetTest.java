@@ -69,7 +69,7 @@ class SessionResetTest extends TwinboxTest {
   }
 
   @Test
-  void aSettingWithItsDefaultValueAddsNothingToTheResetStatement() {
+  void theSqlThatResetsASessionOmitsSettingsThatHaveTheirDefaultValue() {
     String untouched = reset();
 
     session.execute(

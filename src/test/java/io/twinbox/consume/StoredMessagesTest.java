@@ -30,8 +30,9 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   /**
-   * A message can be stored after its predecessor's trigger has looked for a successor, but before
-   * the predecessor's commit ends, for example while the commit waits for a replica.
+   * When a stored message is applied, a trigger releases the next message with the same ordering
+   * key. The trigger misses a message that is stored after it has run, but before its transaction
+   * has committed. This can happen while the commit waits for a replica.
    */
   @Test
   void aMessageStoredWhileTheOneBeforeItIsCommittedDoesNotWaitForever() throws Exception {
@@ -50,7 +51,8 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   private void applied(String key) {
-    // Use a plain DELETE, like pods that are unaware of held-back messages.
+    // Only delete the row, like a pod that does not know that other messages may be waiting for
+    // this one.
     jdbc.update(
         "DELETE FROM transactional_inbox_dead_letter WHERE dead_letter_key = 'key:' || ?", key);
   }
@@ -76,7 +78,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void theWakeStatementMakesStrandedMessagesDue() {
+  void aMessageStillWaitingForAnAlreadyAppliedPredecessorIsScheduledAgain() {
     store("left over", "'infinity'");
     store("second", "NULL");
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'left over')");
@@ -95,7 +97,10 @@ class StoredMessagesTest extends TwinboxTest {
     assertThat(take()).containsExactly("second");
   }
 
-  /** A dead letter is not retried automatically: if it lacks a key, it could get a wrong one. */
+  /**
+   * Dead letters must wait for an operator. Some have no message key, and an automatic retry could
+   * apply them under a wrong key.
+   */
   @Test
   void aDeadLetterIsNotRetriedWhenItsPredecessorIsApplied() {
     store("first", "now()");

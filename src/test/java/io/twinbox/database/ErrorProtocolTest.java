@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Defines the error protocol: the English phrases in stored errors on which Twinbox bases a
- * decision. Databases, older pods and operators' scripts already contain these phrases, so they
- * must not be reworded. Base a new decision on a column instead.
+ * Checks the phrases in stored error messages that Twinbox searches for to make decisions. Existing
+ * databases, older pods and operators' scripts rely on these phrases, so they must not be reworded.
+ * New code should read a dedicated column instead of the error text.
  */
 class ErrorProtocolTest {
 
@@ -44,7 +44,7 @@ class ErrorProtocolTest {
           lost-events.sql | 'Restored. It has no key (twinbox.consume.key)' | Restored.
           read-batch.sql  | 'Restored. It has no key (twinbox.consume.key)' | Restored.
           """)
-  void aReplayThatQuotesTheErrorOfARestoreMayReleaseMessagesInDoubt(
+  void messagesBlockedByARestoreCanBeSelectedForReplayByTheirErrorText(
       String file, String error, String filters) throws IOException {
     String why =
         "operators quote this error in --error-like to release messages in doubt (inbox_replay_kind)";
@@ -56,7 +56,8 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void aReplayThatQuotesAnotherErrorReleasesNoMessageInDoubt() throws IOException {
+  void aReplayFilteredByAnOrdinaryErrorTextNeverSelectsMessagesBlockedByARestore()
+      throws IOException {
     Stream.Builder<String> texts = Stream.<String>builder().add("service").add("key").add("%");
     for (Path file : sources(".*/(consume|handler/call|handler/request)/\\w+\\.java")) {
       Pattern.compile("\"(.*)\"")
@@ -72,7 +73,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theWordRestoredMarksAMessageThatWasCopiedFromTheOutbox() throws IOException {
+  void sqlFilesAgreeOnTheErrorTextThatIdentifiesMessagesCopiedFromTheOutbox() throws IOException {
     String why =
         "inbox-history waives a stored message's call only if its error begins with Restored";
 
@@ -82,7 +83,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theErrorErasedMarksAnErasedMessage() throws IOException {
+  void sqlFilesAgreeOnTheErrorTextThatIdentifiesErasedMessages() throws IOException {
     String why = "inbox-discarded recognises erased messages by this error";
 
     assertHasPhrase("inbox.sql", "reason = 'erased'", why);
@@ -100,7 +101,7 @@ class ErrorProtocolTest {
                                 | 'An earlier request has succeeded. ' | partly_done
                                 | '. An earlier request of this call has succeeded. ' | partly_done
           """)
-  void aStoredErrorSetsItsColumnUnlessARestoreOnlyQuotesTheError(
+  void storingAKnownErrorTextUpdatesTheStateOfTheMessageOrItsCall(
       String file, String error, String effect) throws IOException {
     String why = "inbox_read_old_error concludes from this error: " + effect;
 
@@ -142,7 +143,8 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theAdviceToMigrateTellsAReloadThatTheHandlerDoesNotFitTheTables() throws IOException {
+  void theSqlCheckAndTheHandlerReloadAgreeOnTheTextThatSignalsAMissingMigration()
+      throws IOException {
     for (String file : List.of("Statement.java", "StatementFit.java", "HandlerReload.java")) {
       assertHasPhrase(
           file, "migrate the database", "HandlerReload looks for it in a finding's remedy");

@@ -17,10 +17,13 @@ class FirstQueryTest extends TwinboxTest {
   private final FirstQuery insert =
       new FirstQuery("INSERT INTO taken VALUES (CAST(? AS int)) RETURNING id");
 
-  /** Runs eight transactions, because the driver prepares on the server from the fifth use on. */
+  /**
+   * Runs eight transactions, because the JDBC driver switches to a server-side prepared statement
+   * on the fifth execution.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"", "?preferQueryMode=simple", "?autosave=always", "?prepareThreshold=0"})
-  void theFirstQueryCommitsAndRollsBackWithTheRestOfItsTransaction(String options)
+  void theQueryThatBeginsATransactionIsCommittedOrRolledBackWithIt(String options)
       throws SQLException {
     try (Connection connection = connect(options)) {
       for (int id = 1; id <= 8; id++) {
@@ -39,7 +42,7 @@ class FirstQueryTest extends TwinboxTest {
   }
 
   @Test
-  void autoCommitStaysOffAfterTheFirstQueryFails() throws SQLException {
+  void autoCommitStaysOffIfTheQueryThatBeginsATransactionFails() throws SQLException {
     try (Connection connection = connect("");
         Statement statement = connection.createStatement()) {
       assertThatThrownBy(() -> insert.run(connection, ResultSet::next, "no number"))

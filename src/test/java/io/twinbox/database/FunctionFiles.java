@@ -22,14 +22,16 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Finds what {@code sql/functions} changes in a migrated database. It parses no SQL: each
- * definition runs there, and PostgreSQL tells which functions and views are different afterwards.
+ * Finds the functions and views whose definitions in {@code sql/functions} differ from what the
+ * migrations create. Instead of parsing SQL, it runs each definition in a migrated database, and
+ * asks PostgreSQL what has changed.
  */
 final class FunctionFiles {
 
   /**
-   * Lists the functions and views. A function's text leaves out the value of its search path, which
-   * R__roles.sql replaces, and whole-line comments, so that rewording one needs no migration.
+   * Lists the definitions of all functions and views, for comparison. A function's search path is
+   * left out, because R__roles.sql overwrites it. Comment lines are left out too, so that rewording
+   * a comment needs no migration.
    */
   private static final String DEFINITIONS =
       """

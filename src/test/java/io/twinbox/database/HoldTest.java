@@ -53,7 +53,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void theHoldAfterAFailoverEndsIfNoWorkWasLostButReturnsWhenALossIsReported() {
+  void afterAFailoverProcessingResumesUnlessAProcessReportsLostData() {
     process(true, "");
     UUID old = onlyProcess();
     jdbc.execute("UPDATE twinbox_database SET timeline = 'earlier'");
@@ -75,7 +75,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void noWorkBeginsWhileAHoldIsReplacedByAPause() {
+  void processingStaysStoppedWhenTheAutomaticStopAfterARestoreTurnsIntoAManualPause() {
     JdbcClient client = spy(JdbcClient.create(jdbc));
     Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
@@ -98,7 +98,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aFailedMessageBecomesADeadLetterIfARestoreLostItsEventAndItHasNoEventKey() {
+  void aFailingMessageIsNotRetriedAfterARestoreIfItsEventCouldReturnWithANewId() {
     String id = "01a2c3fb-a820-7e9e-9ff3-5b283f56b6fe";
     jdbc.execute("INSERT INTO twinbox_restore VALUES (now() - interval '1 hour', now())");
     jdbc.update(
@@ -117,7 +117,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void theBackupTimeIsUnknownIfANewProcessHasWorkedSinceTheRestore() {
+  void theBackupTimeIsRecordedAsUnknownIfTheRestoredDatabaseMayAlreadyHaveBeenUsed() {
     process(true, "");
 
     assertThat(isHeldAfter(UUID.randomUUID(), "lost heartbeat")).isTrue();

@@ -49,7 +49,7 @@ class NameCheckTest extends TwinboxTest {
     "twinbox.consume.key, ledger, payload.id",
     "twinbox.consumer, " + SUBSCRIPTION_PATH + ", ledger-v2"
   })
-  void aChangedTopicSourceKeyOrConsumerBlocksStartupUntilAnOperatorAcceptsIt(
+  void aSettingChangeThatMakesOldEventsLookNewBlocksStartupUntilAnOperatorAcceptsIt(
       String setting, String usedBy, String value) {
     check();
 
@@ -130,7 +130,8 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aSecondTopicCannotStartUntilTheTablesOfAnExistingTopicHaveBeenRecorded() throws IOException {
+  void aNewTopicCannotStartUntilItIsKnownWhichSourceTablesTheExistingTopicReads()
+      throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute("TRUNCATE produce_table");
     assertThatThrownBy(() -> produce("refunds", "shop.refunds"))
@@ -143,7 +144,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void theErrorForARenameSuggestsStartingAfterTheNewestRowInsteadOfTheEndOfABackfill()
+  void theErrorForARenamedTopicSuggestsAStartTimeJustAfterTheNewestRowAlreadyRead()
       throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute(

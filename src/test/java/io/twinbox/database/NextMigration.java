@@ -22,8 +22,9 @@ final class NextMigration {
   private NextMigration() {}
 
   /**
-   * Writes the next migration. If the newest migration already has this subject, only its generated
-   * part is replaced. A failure leaves all files unchanged.
+   * Writes the next migration, with {@code subject} in its file name. If the newest migration
+   * already has that name, its generated SQL is replaced, and its handwritten SQL is kept. A
+   * failure leaves all files unchanged.
    *
    * @param sql the folder that has {@code functions} and {@code schema}
    */

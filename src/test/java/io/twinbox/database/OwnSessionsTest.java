@@ -56,11 +56,13 @@ class OwnSessionsTest extends TwinboxTest {
       pooler.reload("transaction");
       on(committing).execute("SELECT 1");
       on(rollingBack).execute("SELECT 1");
-      // COMMIT and ROLLBACK are each prepared first, so by default they would get the same name.
+      // By default, the driver names each connection's first prepared statement S_1. That name
+      // would mean COMMIT on one of these connections, and ROLLBACK on the other.
       committing.commit();
       rollingBack.rollback();
 
-      // PgBouncer reuses the last released session, which is the one that has prepared ROLLBACK.
+      // PgBouncer reuses the server session that was released last. So this commit goes to the
+      // session in which the other connection has prepared its ROLLBACK.
       Throwable failure =
           catchThrowable(
               () -> {
@@ -68,7 +70,8 @@ class OwnSessionsTest extends TwinboxTest {
                 committing.commit();
               });
 
-      // PgBouncer 1.21 and later can prepare COMMIT again in a new session, so it may succeed.
+      // The commit may fail or succeed, because only PgBouncer 1.21 and later can carry a prepared
+      // statement over to another session. Either way, it must report the truth.
       assertThat(effects()).as("what is committed").hasSize(failure == null ? 1 : 0);
       if (failure != null) {
         assertThat(failure).matches(SqlState::isTransient, "uses up no attempt");

@@ -62,7 +62,8 @@ class PatientSocketFactoryTest extends TwinboxTest {
                 relayBothWays(accept(relay), server, vanished);
                 Socket probe = accept(relay);
                 new Thread(() -> relay(probedServer, probe, vanished)).start();
-                // This relay returns once the probe connection has received its response.
+                // This call blocks until the connection that checks whether the server is alive has
+                // received its response.
                 relay(probe, probedServer, vanished);
                 probed.countDown();
               })

@@ -100,7 +100,10 @@ class SchemaFileTest {
             String.join("\n", functions));
   }
 
-  /** Returns a view's source, because each version of PostgreSQL prints views differently. */
+  /**
+   * Returns a view's definition from its SQL file. Reading it from the database would give
+   * different text in each version of PostgreSQL.
+   */
   private static String view(String name) throws IOException {
     return Pattern.compile("(?ms)^CREATE OR REPLACE (VIEW " + name + "\\b.*?;)$")
         .matcher(Files.readString(VIEWS))

@@ -44,7 +44,7 @@ class TicksTest {
   }
 
   @Test
-  void onlyTheDefaultScheduleRunsImmediatelyOnFirstStartup() throws Exception {
+  void aJobRunsImmediatelyOnFirstStartupOnlyIfNoScheduleIsConfigured() throws Exception {
     assertThat(runs("8 5 29 2 * UTC")).isFalse();
     assertThat(runs("on-demand")).isFalse();
     assertThat(runs("")).isTrue();

@@ -58,7 +58,7 @@ class CloudRunTest {
   }
 
   @Test
-  void addingCloudRunChangesNoManifestAndAllowsFoldersWithoutPods() throws IOException {
+  void addingCloudRunToAProjectLeavesItsKubernetesManifestsUnchanged() throws IOException {
     run(0, "init DIR");
     Rendered before = Rendered.from(project.resolve("deploy"));
     FileSystemUtils.deleteRecursively(project.resolve("deploy/twinbox/deploy/terraform/cloud-run"));
@@ -74,7 +74,8 @@ class CloudRunTest {
   }
 
   @Test
-  void afterAddingCloudRunToAnExistingProjectCheckReportsOnlyMissingDatasets() throws IOException {
+  void afterAddingCloudRunToAProjectOnlyItsBigQueryDatasetsRemainToBeConfigured()
+      throws IOException {
     FileSystemUtils.copyRecursively(Path.of("examples/billing"), project);
 
     run(0, "init DIR --cloud-run");

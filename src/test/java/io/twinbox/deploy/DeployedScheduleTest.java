@@ -29,7 +29,7 @@ class DeployedScheduleTest {
   @TempDir private Path project;
 
   @Test
-  void theCronJobUsesTheScheduleSettingAndFallsBackToTheUsersPatch() throws IOException {
+  void theScheduleSettingOverridesTheCronJobScheduleInAUsersKustomizePatch() throws IOException {
     Templates templates =
         new Templates(project, "orders", null, new PrintWriter(Writer.nullWriter()));
     templates.writeTopic();

@@ -212,7 +212,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aSharedUrlVariableGetsANoteInAnOldEditionAndAWarningInANewEdition() throws IOException {
+  void aUrlVariableSharedByTwoConsumersIsAWarningOnlyIfTheyOptIntoNewerRules() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     assertThat(findings()).isEmpty();
@@ -259,7 +259,8 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aFolderThatOneEnvironmentLacksIsReportedUnlessItIsCommentedOut() throws IOException {
+  void aConsumerMissingFromOneEnvironmentIsReportedUnlessItsEntryIsCommentedOut()
+      throws IOException {
     addStaging();
     edit(
         "deploy-staging/kustomization.yaml",

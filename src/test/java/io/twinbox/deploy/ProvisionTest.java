@@ -63,7 +63,7 @@ class ProvisionTest {
   }
 
   @Test
-  void everythingIsGrantedAlthoughNewAccountsAreNotUsableAtFirst() throws Exception {
+  void grantingRolesIsRetriedUntilNewServiceAccountsBecomeUsable() throws Exception {
     assertThat(provision(20)).as(this::output).isZero();
 
     assertThat(output()).contains("invoices-produce does not exist", "invoices-migrate does not");

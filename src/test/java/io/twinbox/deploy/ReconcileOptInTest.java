@@ -80,7 +80,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void checkReportsTotalsQueriesAndAnAccountThatNoReconcileJobUses() throws IOException {
+  void theCheckCommandWarnsIfReconcilingIsConfiguredButNoJobRunsIt() throws IOException {
     ShopCopy.edit(billing.resolve("kustomization.yaml"), "components/reconcile", "components/keda");
     assertThat(check()).contains("This consumer has totals, but no job compares them");
 

@@ -72,7 +72,7 @@ class ReconcileRoleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"invoices-reconcile", "invoices-maintain"})
-  void reconcileWithAPodsPermissionsRecordsADifferenceAndReportsADeadLetter(
+  void theReconcileCommandWorksWithTheDatabasePermissionsOfItsDeployedPod(
       String workload, @TempDir Path folder) throws IOException {
     admin.execute(
         """

@@ -35,7 +35,8 @@ class ReleasedProjectTest {
   void anUpdatedProjectPassesItsChecksAndKeepsItsKubernetesObjects(String version)
       throws IOException {
     FileSystemUtils.copyRecursively(RELEASED.resolve(version + "-project"), project);
-    // The command `update` requires an old copy of the manifests, so fake it with an empty folder.
+    // The command `update` expects the project to have a copy of Twinbox's Kubernetes manifests. An
+    // empty folder is enough.
     Files.createDirectories(project.resolve("deploy/twinbox/k8s/processes"));
 
     run("update");

@@ -75,7 +75,8 @@ class ShopManifestsTest {
   }
 
   @Test
-  void theStopConsumeTransformerScalesAllConsumersToZero(@TempDir Path folder) throws IOException {
+  void theKustomizeTransformerForStoppingConsumersScalesThemAllToZero(@TempDir Path folder)
+      throws IOException {
     assertThat(stoppedBy(folder, "consume"))
         .containsExactly(
             "Deployment orders-billing-consume",
@@ -85,8 +86,8 @@ class ShopManifestsTest {
   }
 
   @Test
-  void bothStopTransformersLeaveOnlyMaintainAndReconcileRunning(@TempDir Path folder)
-      throws IOException {
+  void stoppingConsumersAndPublishersLeavesOnlyMaintenanceAndReconcileWorkloadsRunning(
+      @TempDir Path folder) throws IOException {
     assertThat(stoppedBy(folder, "consume", "dispatch"))
         .containsExactlyInAnyOrderElementsOf(
             shop.ofKind("Deployment|ScaledObject|CronJob")

@@ -22,10 +22,16 @@ final class Checker {
   private final Events events;
   private final Provider provider;
 
-  /** The number of requests that the provider had received for each event when it was discarded. */
+  /**
+   * For each discarded event, how many requests the payment provider had received for it at the
+   * time of the discard.
+   */
   private final Map<Event, Integer> discarded = new ConcurrentHashMap<>();
 
-  /** For each time that a pod was killed or frozen, the number of events published until then. */
+  /**
+   * Has one entry for each time that a pod was killed or frozen. The entry is the number of events
+   * that had been published by then.
+   */
   private final List<Integer> interruptions = new CopyOnWriteArrayList<>();
 
   Checker(JdbcTemplate jdbc, Events events, Provider provider) {

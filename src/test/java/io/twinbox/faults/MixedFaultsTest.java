@@ -35,7 +35,7 @@ class MixedFaultsTest extends Faults {
     begin(0, 1);
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     Collections.shuffle(kinds, random);
-    // Move KILL after FREEZE, because there is only one process to freeze.
+    // Only one process can be frozen, so it must not be killed before the FREEZE fault has run.
     kinds.remove(Kind.KILL);
     kinds.add(Math.max(kinds.indexOf(Kind.FREEZE) + 1, kinds.size() - 3), Kind.KILL);
     judge(0, () -> endure(kinds, 500));
@@ -100,7 +100,10 @@ class MixedFaultsTest extends Faults {
     note("the backlog has drained");
   }
 
-  /** Ends the faults that keep pods from confirming a pause, and publishes during the pause. */
+  /**
+   * Waits until the pods have confirmed that they are paused, and then publishes more events.
+   * Freezes and database faults are ended first, because they would block the confirmation.
+   */
   private void loadAfterConfirmation() {
     active.stream()
         .filter(f -> f.name().matches("FREEZE.*|DATABASE.*"))

@@ -38,7 +38,10 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
     }
   }
 
-  /** Ends the ten minutes in which the calls of killed pods count as in flight. */
+  /**
+   * Simulates waiting ten minutes. For that long, Twinbox assumes that a killed pod's call to the
+   * provider may still be running.
+   */
   void letTenMinutesPass() {
     jdbc.update(
         "UPDATE transactional_inbox_call SET running = '{}' WHERE running <> '{}' AND now() - interval '15 s' > ALL (running)");

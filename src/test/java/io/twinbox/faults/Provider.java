@@ -22,7 +22,10 @@ final class Provider implements AutoCloseable {
     REFUSAL,
     /** The provider charges, but responds slowly, sometimes after the caller's timeout. */
     SLOW,
-    /** The provider may charge, and responds with 500 to every use of the idempotency key. */
+    /**
+     * The provider may or may not charge, and responds with 500. Every retry with the same
+     * idempotency key gets a 500 too.
+     */
     FINAL_ERROR,
     /** The provider may or may not charge, and responds with 502. */
     BAD_GATEWAY
@@ -72,8 +75,8 @@ final class Provider implements AutoCloseable {
   }
 
   /**
-   * Responds to a request. Records its idempotency key if an earlier request with that key had a
-   * different body and may have been charged.
+   * Responds to a request, and records if it reuses an idempotency key with a different body.
+   * Earlier requests that got a 402 or 429 do not count, because they charged nothing.
    */
   private synchronized Answer answer(Request request) {
     if (!bodies.getOrDefault(request.key(), request.body()).equals(request.body())) {

@@ -142,7 +142,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void errorsInUnusedRouteFilesFailTheCheckIfARequiredRouteIsMissing() throws Exception {
+  void ifARouteIsMissingErrorsInTheFilesThatMightDefineItAreReportedToo() throws Exception {
     file("handle", "to: 'direct:store'");
     file("store", "tto: a");
     topicFile("templated.camel.yaml", "- templatedRoute: {routeTemplateRef: store}");
@@ -196,7 +196,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void routesAndSqlStepsGetReadableDefaultIdsUnlessAnIdempotencyKeyMayUseTheId() throws Exception {
+  void routesGetReadableDefaultIdsUnlessThatCouldChangeAnIdempotencyKey() throws Exception {
     String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
     file("handle", "to: %s, to: 'direct:apply'".formatted(post));
     file(

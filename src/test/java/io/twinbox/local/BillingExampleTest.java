@@ -165,7 +165,7 @@ class BillingExampleTest {
   @ParameterizedTest
   @EnumSource(names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("slow")
-  void theReadmeNamesTheCommandThatFirstCatchesThreeSampleMistakes(BillingMistake mistake)
+  void selectedMistakesAreDetectedByTheCommandThatTheReadmeNames(BillingMistake mistake)
       throws IOException {
     assertRowInReadme(mistake);
   }
@@ -175,7 +175,7 @@ class BillingExampleTest {
       mode = Mode.EXCLUDE,
       names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("long")
-  void theReadmeNamesTheCommandThatFirstCatchesEachRemainingMistake(BillingMistake mistake)
+  void mistakesListedInTheReadmeAreDetectedByTheCommandThatItNames(BillingMistake mistake)
       throws IOException {
     assertRowInReadme(mistake);
   }

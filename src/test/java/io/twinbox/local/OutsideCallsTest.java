@@ -23,7 +23,8 @@ class OutsideCallsTest {
   @TempDir private Path project;
 
   @Test
-  void requestsToHostsOutsideTheAllowListGoToTheStandIn(@TempDir Path temp) throws Exception {
+  void aLocalRunRedirectsRequestsToAFakeServiceUnlessTheirHostIsAllowed(@TempDir Path temp)
+      throws Exception {
     assumeTrue(
         isolated("true").start().waitFor() == 0, "This user cannot create a network namespace.");
     Files.writeString(
@@ -82,7 +83,10 @@ class OutsideCallsTest {
     return process;
   }
 
-  /** Writes a consumer with a call. It omits twinbox.consume.repeat-call, as a local run allows. */
+  /**
+   * Writes the files of a consumer that calls an external service. The setting
+   * twinbox.consume.repeat-call is left out, because a local run does not require it.
+   */
   private void consumer(String name, String edition, String call) throws IOException {
     Path dir = Files.createDirectory(project.resolve(name));
     Files.writeString(

@@ -70,7 +70,10 @@ class RunRecordTest {
     }
   }
 
-  /** Twinbox 0.5.0 let commands reach a local run from any folder, which must keep working. */
+  /**
+   * In version 0.5.0, a command could connect to a running {@code twinbox run} from any folder.
+   * This must keep working.
+   */
   @Test
   void aCommandOutsideAnyProjectUsesTheOnlyActiveRun() throws IOException {
     Files.createDirectories(home.resolve("scripts"));

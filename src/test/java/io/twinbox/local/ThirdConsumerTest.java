@@ -102,8 +102,9 @@ class ThirdConsumerTest {
   }
 
   /**
-   * Places a new order and cancels an old one. The cancellation would become a dead letter if the
-   * new consumer applied it before the topic's past events.
+   * Places a new order and cancels an old one. The cancellation checks the order of events: it
+   * becomes a dead letter if the new consumer applies it before the event that placed the old
+   * order.
    */
   private void order(JdbcTemplate shop) {
     int n = later.incrementAndGet();

@@ -244,7 +244,8 @@ class ConsoleInBrowserTest extends TwinboxTest {
             .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
       }
     }
-    // With twinbox.produce.interval set, the route produce-schedule replaces produce-ticks.
+    // Do not expect the step of the route produce-ticks. This test sets twinbox.produce.interval,
+    // so the route produce-schedule runs instead.
     steps.remove("(ID: produce-ticks-poll)");
     assertThat(steps).contains("(ID: dead-letter-call)");
     return steps;

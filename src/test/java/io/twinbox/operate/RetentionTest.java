@@ -114,7 +114,7 @@ class RetentionTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void theExampleRowsOfAnOldReconcileResultAreErasedEvenIfReconcileNeverRunsAgain() {
+  void sampleDataInAnExpiredReconcileResultIsErasedWithoutAnotherReconcileRun() {
     jdbc.execute(
         """
         INSERT INTO reconcile_result

@@ -161,7 +161,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aTimeRangeIsPreviewedInStepsAndItsCostLimitsOnlyOtherPreviews() throws IOException {
+  void previewsThatExhaustTheDailyBigQueryBudgetDoNotBlockRealRuns() throws IOException {
     rows(180);
     row("key-0", "0", "2026-03-01T10:01:00Z");
     set("twinbox.produce.max-bytes-billed-per-day", 2 * BILLED);
@@ -178,7 +178,7 @@ ORDER BY currency
   }
 
   @Test
-  void aRunAboveMaxEventsEmitsNothingUntilTheSuggestedCommandAllowsOneRun() {
+  void aRunThatExceedsTheEventLimitEmitsNothingUntilAnOperatorAllowsIt() {
     set("twinbox.produce.max-events", 100);
     rows(3);
     query(
@@ -245,7 +245,8 @@ ORDER BY currency
     backfill.run();
     assertThat(queued()).hasSize(12);
 
-    // When a completed backfill runs again, its count towards max-events starts at zero.
+    // Run the completed backfill again. The events of its earlier runs must not count towards the
+    // limit max-events.
     set("twinbox.produce.max-events", 1);
     row("late", "late", AT);
     backfill.run();
@@ -256,7 +257,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void inAnOlderEditionABackfillIgnoresMaxEventsAndDoesNotUseUpAnOperatorsAllowance() {
+  void aBackfillIgnoresTheEventLimitIfTheProjectHasNotOptedIntoNewerRules() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     twinbox("produce-allow --events=2 --reason=test --yes");

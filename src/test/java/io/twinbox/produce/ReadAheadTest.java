@@ -103,7 +103,8 @@ class ReadAheadTest {
     long returned = 0;
     while (returned < 500_000_000) {
       returned += pages.next().bytes();
-      // The bound allows for prefetched pages that were dropped when the rows got larger.
+      // This limit is generous, because the fetched bytes include pages that ReadAhead threw away
+      // when the rows got larger.
       assertThat(fetched[0] - returned).isLessThan(150_000_000);
     }
     assertThat(pages.next().rows()).hasSize(2);

@@ -37,7 +37,7 @@ class RowLimitTest extends ProduceFixture {
         "WITH few AS (%s LIMIT 10) SELECT * FROM few LIMIT 1000",
         "SELECT few.* FROM (SELECT 1 AS n LIMIT 5) AS one, (%s LIMIT 10) AS few"
       })
-  void aRunThatIsCutOffFailsAndKeepsTheWatermarkUntilTheLimitIsRemoved(String around) {
+  void aRunTruncatedByALimitClauseFailsWithoutAdvancingTheWatermark(String around) {
     set("twinbox.produce.lookback", "0s");
     rows(15);
     limit(around);
@@ -73,7 +73,7 @@ class RowLimitTest extends ProduceFixture {
         "FROM d.orders o JOIN (SELECT * FROM d.lists LIMIT 3) l USING (list) WHERE NEW",
         "FROM (SELECT list FROM d.lists LIMIT 3) JOIN d.orders o USING (list) WHERE NEW"
       })
-  void aLimitInASubqueryThatOnlyFiltersCausesAWarning(String from) {
+  void aLimitClauseInASubqueryUsedAsAFilterWarnsThatRowsMayBeMissed(String from) {
     assertThat(finishWithThreeRows(from)).singleElement().asString().contains("may hide rows");
   }
 
@@ -86,12 +86,12 @@ class RowLimitTest extends ProduceFixture {
         "FROM d.orders o JOIN (SELECT id FROM d.changes WHERE NEW LIMIT 3) USING (id)",
         "FROM d.orders o WHERE id IN (SELECT order_id FROM d.changes WHERE NEW LIMIT 3)"
       })
-  void aRunFailsIfItReachesALimitOnTheRowsThatBecomeEvents(String from) {
+  void aRunFailsIfALimitClauseInASubqueryCutsOffRowsThatWouldBecomeEvents(String from) {
     assertThatThrownBy(() -> finishWithThreeRows(from)).hasMessageContaining("has cut off");
   }
 
   @Test
-  void theWatermarkAdvancesIfTheRowCountHappensToEqualTheLimitOfAFilterSubquery() {
+  void aRunSucceedsIfItsRowCountEqualsASubquerysLimitOnlyByCoincidence() {
     rows(3);
     limit(
         "%s AND 'a' IN (SELECT list FROM UNNEST(['a', 'b', 'c', 'd']) AS list ORDER BY list LIMIT 3)");
@@ -109,7 +109,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void theErrorSuggestsQualifyForATopNQueryAndTheRewrittenQueryEmitsNoDuplicates() {
+  void theErrorForATopNQueryWithALimitClauseSuggestsAWorkingQualifyClause() {
     rows(15);
     limit("%s ORDER BY updated_at DESC LIMIT 10");
     assertCut();
@@ -135,7 +135,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void anOrderedQueryFailsIfTheRowsThatItReadsAgainFillTheLimit() {
+  void aRunFailsIfItsLimitClauseLetsThroughOnlyRowsThatWereAlreadyRead() {
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");
     run();
@@ -143,7 +143,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aBackfillStepThatIsCutOffByALimitFailsEvenIfOrderedByTheWatermark() {
+  void aBackfillTruncatedByALimitClauseFailsEvenIfItsRowsAreSortedByTime() {
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");

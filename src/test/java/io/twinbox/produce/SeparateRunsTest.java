@@ -67,7 +67,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aBackfillDoesNotEmitRowsAgainUnderANewSourceNameUnlessBothSourcesAreInUse() {
+  void aBackfillRefusesToEmitRowsAgainAfterTheirSourceWasRenamed() {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'test')");
@@ -127,7 +127,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerCannotSwitchToATopicThatHasCopiesOfItsEvents() throws IOException {
+  void aConsumerCannotSwitchToATopicThatDuplicatesEventsOfItsOldTopic() throws IOException {
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders')");
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
@@ -147,7 +147,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerWithACustomKeyCanSwitchTopicsOnceCopiesOfItsEventsAreErased() {
+  void aConsumerCanSwitchTopicsOnceTheEventsThatItWouldApplyTwiceAreErased() {
     String key = "payload.id,attributes.outbox_id";
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', ?)",
@@ -172,7 +172,7 @@ class SeparateRunsTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void aMissingPermissionForTemporaryTablesIsAWarningUntilARunExceedsMaxEvents(CapturedOutput log)
+  void aRunNeedsThePermissionForTemporaryTablesOnlyIfItExceedsTheEventLimit(CapturedOutput log)
       throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));

@@ -33,7 +33,7 @@ class ChangeYourTablesTest extends TwinboxTest {
   }
 
   @Test
-  void theOverviewReportsThatTheOldHandlerRunsUntilFlywayAddsTheNewHandlersColumn()
+  void anEditedHandlerThatNeedsANewColumnIsReportedAsBlockedUntilTheColumnIsAdded()
       throws Exception {
     Path project = topicDir.resolve("events");
     twinbox("init", project.toString(), "--topic=orders", "--consumer=billing");

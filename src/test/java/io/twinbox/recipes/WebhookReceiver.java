@@ -15,7 +15,10 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The example in docs/emit-from-a-service.md. The profile stops Twinbox from loading this bean. */
+/**
+ * The example webhook endpoint of docs/emit-from-a-service.md. It has its own Spring profile, so
+ * that Twinbox does not load it in other tests.
+ */
 @RestController
 @Profile("webhook-receiver")
 record WebhookReceiver(JdbcTemplate jdbc, ObjectMapper json, String secret) {

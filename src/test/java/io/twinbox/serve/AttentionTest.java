@@ -25,7 +25,7 @@ class AttentionTest {
   }
 
   @Test
-  void healthIsDownAfterADelayHasLastedHalfAnHour() {
+  void theHealthStatusIsDownOnceEventsHaveBeenDelayedForHalfAnHour() {
     assertThat(after(0, delayed("waiting"))).isEqualTo(Status.UP);
     assertThat(after(29, delayed("failing"))).isEqualTo(Status.UP);
     assertThat(after(1, delayed("waiting"))).isEqualTo(Status.DOWN);

@@ -82,7 +82,7 @@ class ServeProcessTest {
     eventually().until(() -> services.provider.requests().size() > requests);
     fault.run();
     services.provider.release();
-    // Expire the leases, or a killed process's messages would be redelivered only after a minute.
+    // Make Pub/Sub redeliver a killed process's messages now, instead of after a minute.
     services.pubSub.expireLeases();
   }
 
@@ -202,7 +202,8 @@ class ServeProcessTest {
                         "key-of-PAYMENTS"))
             .ready();
     TwinboxProcess rest = serve("topics/invoices,topics/orders/payments").ready();
-    // Killing `serve` leaves unfinished calls, which the consumer's own process must continue.
+    // Killing `serve` interrupts calls to the payment provider. The separate process that runs the
+    // same consumer must finish them.
     underLoad(whole::kill9);
     assertAllAppliedOnceAndInOrder(services.jdbc);
 

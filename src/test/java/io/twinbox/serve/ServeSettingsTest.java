@@ -56,7 +56,8 @@ class ServeSettingsTest {
   }
 
   @Test
-  void anEnvironmentVariableAppliesOnlyToTheFolderWhoseNameIsItsLongestPrefix() throws IOException {
+  void anEnvironmentVariableWhosePrefixMatchesTwoFolderNamesAppliesToTheLongerName()
+      throws IOException {
     project.set("orders/eu", "twinbox.consumer=orders-eu");
     FolderSettings settings =
         new FolderSettings(folders(), Map.of("ORDERS_EU_PROVIDER_KEY", "secret"), Map.of());
@@ -121,7 +122,8 @@ class ServeSettingsTest {
   }
 
   @Test
-  void aCallRouteThatWouldIgnoreItsConsumersPrefixedVariableIsRejected() throws IOException {
+  void aRouteThatReadsAGlobalEnvironmentVariableIsRejectedIfItsConsumerOverridesIt()
+      throws IOException {
     project.write(
         "stock/mail/call.camel.yaml",
         SampleProject.CALL.replace("properties:provider.key", "env.TOKEN"));
@@ -175,7 +177,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void workExcludedWithTheWithoutOptionIsNotAssignedToAnotherFolder() {
+  void workExcludedOnTheCommandLineIsNotTakenOverByAnotherTopicOrConsumer() {
     assertThat(
             without(
                 "produce",
@@ -198,12 +200,12 @@ class ServeSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"consumer", "topics/order", "topics/orders:publish", "topics"})
-  void theWithoutOptionRejectsAnUnknownNameAndTheWholeProject(String part) {
+  void excludingAnUnknownNameOrTheWholeProjectOnTheCommandLineIsRejected(String part) {
     assertThatThrownBy(() -> without(part)).hasMessageStartingWith("--without");
   }
 
   @Test
-  void databaseConnectionsAreReservedForTopicsAndReconcileAndConsumersShareTheRest() {
+  void consumersShareTheDatabaseConnectionsThatAreNotReservedForOtherWork() {
     Map<Folder, List<String>> routes = RouteSets.without(List.of(), root, folders());
 
     assertThat(Connections.divide(45, routes, folder -> 12).values())

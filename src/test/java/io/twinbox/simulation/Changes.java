@@ -32,7 +32,10 @@ final class Changes {
   final List<Integer> erased = new ArrayList<>();
   final List<Pod> pausedForDiscards = new ArrayList<>();
 
-  /** The command line of inbox-history, or null if that command has not run since the backup. */
+  /**
+   * The inbox-history command that must be repeated after a restore. It is null if that command has
+   * not run since the backup.
+   */
   String history;
 
   private Instant historyAt;
@@ -117,8 +120,9 @@ final class Changes {
   }
 
   /**
-   * Repeats the cancellations and erasures that a restore has undone. A lost message can be
-   * discarded only once it is stored again, so its consumer is paused until then.
+   * Repeats the cancellations and erasures that a database restore has undone. Discards cannot be
+   * repeated yet, because their messages have to be recovered first. Their consumers are paused, so
+   * that they do not apply those messages in the meantime.
    */
   void repeatDuringHold() {
     cancelledSinceBackup.forEach(
@@ -199,14 +203,18 @@ final class Changes {
         "outbox-republish --since=" + World.START + COMMIT);
   }
 
-  /** Renames the source of the same table, after the required last run under the old name. */
+  /**
+   * Changes the setting twinbox.source, while the query stays the same. As the docs require,
+   * produce first runs one last time under the old name.
+   */
   void renameSource() {
     if (!world.produce()) {
       return;
     }
     world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
     for (Order order : world.model.orders) {
-      // Late rows from before a rename are never read (docs/add-a-topic.md), so do not expect them.
+      // After the source is renamed, produce does not read rows that are dated before the rename
+      // (docs/add-a-topic.md). So do not expect orders that it has not emitted yet.
       if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
         machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
       }
@@ -216,7 +224,10 @@ final class Changes {
     start(machines.orders);
   }
 
-  /** Starts a pod. If the start fails and asks for accept-name, follows that advice and retries. */
+  /**
+   * Starts a pod. If it refuses to start because something was renamed, runs the accept-name
+   * command that the error suggests, and starts the pod again.
+   */
   void start(Pod pod) {
     try {
       pod.start();
@@ -236,7 +247,10 @@ final class Changes {
     }
   }
 
-  /** Adds the consumer billing with the topic's history, sometimes replacing an old system. */
+  /**
+   * Adds the billing consumer, and gives it the topic's past events. Depending on {@code choice},
+   * it takes over from an older billing system that has already charged the past orders.
+   */
   void addBilling(int choice) {
     Pod billing = machines.billing;
     if (world.broker.isSubscribed(billing)) {
@@ -265,8 +279,8 @@ final class Changes {
       world.earliestRow = world.now();
     }
     if (runHistory().exitCode() != 0) {
-      // inbox-history fails after a source is renamed. Wait until the old source's lookback has
-      // passed, and run the command that the error prints.
+      // inbox-history fails if the topic's source has been renamed. Wait until no more late rows
+      // can arrive for the old name, and then run the command that the error suggests.
       world.pass(Duration.ofHours(2));
       billing.heartbeat();
       runHistory()
@@ -281,7 +295,10 @@ final class Changes {
     operator.run(billing, "resume" + COMMIT);
   }
 
-  /** Runs inbox-history, adding the time of its first run if it asks for that after a restore. */
+  /**
+   * Runs the command inbox-history. After a database restore, the command may ask when it was first
+   * run. In that case, runs it again with that time as --waive-until.
+   */
   Result runHistory() {
     Result result = operator.run(machines.billing, history);
     return result.err().contains("--waive-until")
@@ -297,8 +314,8 @@ final class Changes {
     if (!world.broker.isSubscribed(machines.ledger)) {
       world.story.tell(Kind.ADD_LEDGER, "The ledger is added, without the past.");
       world.broker.published.forEach(world.model::predatesLedger);
-      // Wait 16 minutes. reconcile may expect a consumer that starts within 15 minutes of its topic
-      // to have all events (docs/guarantees.md).
+      // Add the consumer more than 15 minutes after the topic's first event. Otherwise, reconcile
+      // would report the events from before the consumer existed as missing (docs/guarantees.md).
       world.pass(Duration.ofMinutes(16));
       world.broker.subscribe(machines.ledger);
       machines.ledger.start();

@@ -83,7 +83,10 @@ final class Database {
     jdbc.execute("CALL simulation.back_up('latest')");
   }
 
-  /** Restores the latest backup. With {@code isCopy}, the tables look recreated, as from a dump. */
+  /**
+   * Restores the latest backup. If {@code isCopy} is true, Twinbox sees a new database that was
+   * loaded from a dump, instead of the same database in an earlier state.
+   */
   void restore(boolean isCopy) {
     jdbc.execute("CALL simulation.restore('latest')");
     jdbc.update("UPDATE twinbox_database SET tables = 'of the old database' WHERE ?", isCopy);
@@ -97,7 +100,8 @@ final class Database {
       Properties properties = Driver.parseURL(url, new Properties());
       PGProperty.USER.set(properties, wire == null ? "operator" : LocalPostgres.USER);
       PGProperty.PASSWORD.set(properties, wire == null ? "operator" : LocalPostgres.PASSWORD);
-      // Commands avoid prepared statements, which miss that a temporary table shadows a table.
+      // Turn off server-side prepared statements for commands. Such a statement would keep using a
+      // regular table after a command has created a temporary table of the same name.
       PGProperty.PREPARE_THRESHOLD.set(properties, wire == null ? 0 : 5);
       session = new Session(properties, idle);
     }

@@ -12,7 +12,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs call-settle like a careless operator, who corrects an export only if the command fails. */
+/**
+ * Simulates a careless operator who gives the command call-settle a CSV export of an external
+ * service's calls. The export may be flawed, and the operator corrects it only if the command
+ * fails.
+ */
 final class Exports {
 
   enum Flaw {
@@ -21,7 +25,10 @@ final class Exports {
     MIXED
   }
 
-  /** The flaw in the first export that the operator tries, or null if exports are correct. */
+  /**
+   * What is wrong with the CSV file that the operator first gives to call-settle, or null if
+   * nothing is.
+   */
   Flaw flaw;
 
   private final World world;
@@ -33,8 +40,9 @@ final class Exports {
   }
 
   /**
-   * Settles calls from an export, and returns whether none is left in doubt. {@code keys} are the
-   * idempotency keys of all calls from {@code since} on, oldest first.
+   * Runs call-settle with a CSV export of the calls that the external service has acted on. Returns
+   * whether that settled all calls. {@code keys} are the idempotency keys of the calls made from
+   * {@code since} on, oldest first.
    */
   boolean settle(Pod consumer, String command, Instant since, List<String> keys) {
     List<String> complete = keys;

@@ -111,7 +111,10 @@ final class Failures {
                 .isEmpty());
   }
 
-  /** Runs one of the suggested repairs that agrees with the external service's records. */
+  /**
+   * Runs one of the repairs that Twinbox suggests for a message. Skips repairs that would tell
+   * Twinbox something false, such as call-never-made for an order that was charged.
+   */
   private void repair(Pod consumer, String key, int order, String offered, int choice) {
     List<Repair> fitting = new ArrayList<>();
     for (String name : offered.split(", ")) {
@@ -128,7 +131,8 @@ final class Failures {
       } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
         fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
       } else if (name.equals("call-same-account") && world.services.hasSameAccount(order)) {
-        // The operator prefers call-same-account, which needs no search in the service's records.
+        // Prefer call-same-account to the other repairs, because it saves the operator from looking
+        // up the call at the external service.
         operator.follow(new Repair(consumer, command, () -> world.services.hasSameAccount(order)));
         return;
       } else if (name.equals("call-answer") && done(consumer, order) > 0) {
@@ -140,7 +144,11 @@ final class Failures {
     }
   }
 
-  /** Settles charges in doubt by idempotency key, and mails and remaining charges by content. */
+  /**
+   * Tells Twinbox which calls were already made before a database restore. Charges are first looked
+   * up at the provider by idempotency key. Mails have no such key, so they are looked up by order
+   * number, as are any charges that are still unsettled.
+   */
   private void settleDoubts(Pod consumer, Map<String, Integer> calls, MatchResult advice) {
     Instant since = Instant.parse(advice.group(1));
     List<String> byKey =
@@ -177,8 +185,9 @@ final class Failures {
   }
 
   /**
-   * Returns whether the operator believes that a call was never made. The operator overlooks a
-   * request that Twinbox saw succeed, and relies on Twinbox to remember that request.
+   * Returns whether the operator believes that the external service has done nothing for this
+   * order. An order causes two mails. If Twinbox knows that the first was sent, the operator
+   * overlooks it, which tests that Twinbox itself avoids sending it again.
    */
   private boolean seemsNeverMade(Pod consumer, int order) {
     boolean isConfirmed =

@@ -5,7 +5,10 @@ enum Kind {
   // The first three kinds configure the whole simulation, wherever they appear among the steps.
   TWO_DATABASES(Use.ONCE, 1),
   TAKEOVER(Use.ONCE, 1),
-  /** The handler of each mail schedules a reminder mail, in a chain that lasts half a year. */
+  /**
+   * Makes the mail consumer schedule a reminder after each mail. Each reminder schedules the next,
+   * for half a year.
+   */
   REMINDERS(Use.ONCE, 1),
 
   ROW(Use.ORDER, 4),
@@ -40,7 +43,10 @@ enum Kind {
   EDIT_CALL(Use.SOMETIMES, 1),
   /** Billing is deployed with another provider URL, another account, or a new API key. */
   CHANGE_SETTING(Use.SOMETIMES, 1),
-  /** An order's charge gets a 502, and the team reacts by changing the call or a setting. */
+  /**
+   * The payment provider responds to a charge with 502. The team then deploys a changed call route
+   * or changed provider settings.
+   */
   OUTAGE(Use.SOMETIMES, 1),
 
   SETTLE_FAILURES(Use.SOMETIMES, 3),
@@ -48,9 +54,15 @@ enum Kind {
   REPLAY_ALL(Use.SOMETIMES, 2),
   /** An order's charge is refused, and the operator picks one of the offered repairs at once. */
   REFUSED_ORDER(Use.ORDER, 4),
-  /** From now on, the operator tries each kind of replay before settling calls in doubt. */
+  /**
+   * From now on, the operator is hasty after a restore, and tries every way to replay messages
+   * before checking whether their calls were already made.
+   */
   HASTE(Use.ALWAYS, 2),
-  /** From now on, each export is at first empty, truncated, or mixed with foreign rows. */
+  /**
+   * From now on, the first CSV file that the operator gives to call-settle is flawed. It is empty,
+   * is truncated, or includes unrelated requests.
+   */
   BAD_EXPORT(Use.SOMETIMES, 2),
   RECONCILE(Use.SOMETIMES, 1),
   /** The operator postpones the next repairs, which RUN_OLD_REPAIR may run later. */
@@ -85,7 +97,10 @@ enum Kind {
   final Use use;
   final int weight;
 
-  /** The log text for a failed request or a crash, or null for other kinds of steps. */
+  /**
+   * How the simulation's log describes this step. It is null unless the step is a failed request or
+   * a crash.
+   */
   final String words;
 
   Kind(Use use, int weight) {

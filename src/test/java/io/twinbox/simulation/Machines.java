@@ -55,7 +55,10 @@ final class Machines implements AutoCloseable {
   private final Database second;
   private boolean callIsEdited;
 
-  /** A provider login. Idempotency keys are scoped by path and account, but not by secret. */
+  /**
+   * The URL path and credentials for the payment provider. The provider still recognises earlier
+   * idempotency keys after the secret changes, but not after the path or account changes.
+   */
   record Login(String path, String account, int secret) {
     static final Login FIRST = new Login("", "shop", 1);
   }

@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 /** The test oracle: which bookings, charges and mails each order must, may and must not cause. */
 final class Model {
 
-  /** A broken invariant. A shrunk run must break the same rule, possibly for a different order. */
+  /**
+   * Thrown when a simulation breaks an invariant. When {@link Shrinker} shortens a failed
+   * simulation, it compares only {@code rule}, so the details may differ.
+   */
   static final class Violation extends AssertionError {
     final String rule;
 
@@ -38,7 +41,10 @@ final class Model {
   /** An order in the simulated shop. Its {@code orderingKey} may be null. */
   record Order(int number, Origin origin, Instant at, String orderingKey) {
 
-    /** Returns how far ahead the order's event is scheduled, also when repeated after a restore. */
+    /**
+     * Returns how far in the future the order's event is scheduled. The delay is fixed for each
+     * order, so it is the same if the order is placed again after a restore.
+     */
     Duration delay() {
       return Duration.ofMinutes(
           origin == Origin.SCHEDULE ? Run.pick(List.of(0, 1, 100, 4000), number) : 0);
@@ -71,7 +77,10 @@ final class Model {
 
   static final String DROPPED = "was cancelled, discarded or erased";
 
-  /** The days between reminder mails. A reminder's number is the previous mail's plus 1000. */
+  /**
+   * The days between one reminder mail and the next. Reminders are numbered in steps of 1000: those
+   * of order 7 are 1007, 2007 and so on.
+   */
   static final List<Integer> REMINDER_DAYS = List.of(1, 1, 30, 60, 90, 1);
 
   boolean hasReminders;
@@ -87,7 +96,10 @@ final class Model {
     this.count = count;
   }
 
-  /** Forbids a consumer to cause any effect for the order that it has not caused yet. */
+  /**
+   * From now on, fails the simulation if the consumer books, charges or sends a mail for this
+   * order. What it has already done stays allowed.
+   */
   void forbid(String consumer, int order, String why) {
     excuse(consumer, order);
     for (Effect effect : Effect.values()) {
@@ -123,7 +135,10 @@ final class Model {
     notForLedger.add(order);
   }
 
-  /** Allows one manual booking of the order, for which no receipt mail is expected. */
+  /**
+   * Allows the operator to book the order by hand. That bypasses the ledger's handler, so no
+   * receipt mail is expected.
+   */
   void correct(int order) {
     forbidden.remove(new Outcome(Effect.BOOKING, order));
     excuse("mail", order);
@@ -160,7 +175,10 @@ final class Model {
     return IntStream.rangeClosed(0, reminders).mapToObj(i -> order.number + 1000 * i).toList();
   }
 
-  /** Fails if the call in doubt is the last reminder's, which is due months after any restore. */
+  /**
+   * Fails if Twinbox suspects that an order's last reminder was already sent before a database
+   * restore. That reminder is due months after any restore, when such doubts must have ended.
+   */
   void checkDoubt(int number) {
     if (number / 1000 == REMINDER_DAYS.size()) {
       throw new Violation("Endless doubt", "reminder " + number);
@@ -223,12 +241,12 @@ final class Model {
    * Checks a result of reconcile against the ledger's actual bookings.
    *
    * @param isDefaultSpan false if the operator has chosen the start of the time range
-   * @param onlyWaits whether an order will be booked without a repair
+   * @param onlyWaits tests whether an unbooked order is merely waiting to be delivered
    */
   void checkVerdict(
       String verdict, Instant since, Instant until, boolean isDefaultSpan, IntPredicate onlyWaits) {
-    // Orders from before the ledger's start count as missing once inbox-restore has given the
-    // ledger some of them.
+    // By default, reconcile ignores orders from before the ledger consumer was added. But once
+    // inbox-restore has given the ledger some of those orders, it may report the rest as missing.
     boolean pastCounts =
         !isDefaultSpan
             || (verdict.equals("different")

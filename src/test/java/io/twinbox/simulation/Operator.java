@@ -15,14 +15,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * A simulated operator who runs the repairs that overview, failures and reconcile suggest. Even a
- * postponed repair is run only if it still agrees with the external service's records.
+ * A simulated operator who runs the repairs that the commands overview, failures and reconcile
+ * suggest. The operator may postpone a repair, but never tells Twinbox anything false about a call
+ * to an external service.
  */
 final class Operator {
 
   static final String COMMIT = " --reason=simulation --yes";
 
-  /** A repair command. {@code isTrue} checks it against the service's records before each run. */
+  /**
+   * A repair command. Some repairs state a fact, such as "this call was never made". Before each
+   * run, {@code isTrue} checks that the fact still holds.
+   */
   record Repair(Pod where, String command, BooleanSupplier isTrue) {}
 
   boolean putsOff;
@@ -46,7 +50,10 @@ final class Operator {
     return terminal.run(where, command, world.now());
   }
 
-  /** Simulates an alert by checking for matching rows, to avoid slow commands that find nothing. */
+  /**
+   * Returns whether any database has rows that match {@code rows}, an SQL FROM clause. The operator
+   * treats this as an alert, and runs slow commands only if there is something to find.
+   */
   boolean hasAlert(String rows) {
     return machines.databases().stream()
         .anyMatch(database -> !database.jdbc.queryForList("SELECT FROM " + rows).isEmpty());
@@ -161,7 +168,8 @@ final class Operator {
             List.of(
                 machines.ledger, machines.orders, machines.ledger, machines.billing, machines.mail),
             choice);
-    // Reconcile only after produce has run and recorded the topic's start (docs/guarantees.md).
+    // reconcile needs to know from what time the topic reads rows (docs/guarantees.md). The first
+    // run of produce records that time, so do not reconcile before it.
     if (pod.isRunning() && hasAlert("produce_run")) {
       reconcile(pod, choice / 4 % 2 == 0 ? "" : " --from=" + World.START.minus(Duration.ofDays(3)));
     }
@@ -202,8 +210,9 @@ final class Operator {
       if (state.path("repair").isTextual()) {
         repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
       } else if (state.path("state").asText().equals("lost")) {
-        // reconcile suggests no republish if newer consumers would get the events too. The runbook
-        // lets the operator decide, and this operator republishes.
+        // reconcile does not suggest republishing lost events if consumers that were added later
+        // would receive them too. The runbook leaves that choice to the operator, and the simulated
+        // operator republishes them.
         for (JsonNode name : state.path("names")) {
           run(pod, "outbox-republish --ids=" + name.asText() + COMMIT);
         }
@@ -225,7 +234,10 @@ final class Operator {
     }
   }
 
-  /** Whether the order is in the ledger's subscription, and nothing is wrong with the ledger. */
+  /**
+   * Returns whether the order is merely waiting in the ledger's Pub/Sub subscription, and will be
+   * booked without any repair.
+   */
   private boolean onlyWaits(int order) {
     return world.broker.backlog(machines.ledger).stream().anyMatch(m -> Broker.orderIn(m) == order)
         && world.stored(machines.ledger, "true").isEmpty()

@@ -167,7 +167,8 @@ final class Pod implements AutoCloseable {
       for (Pause pause : pauses()) {
         pause.refresh();
         if (!pause.allowsWork()) {
-          // Refresh again, because a process confirms a pause only with its next heartbeat.
+          // The first refresh only noticed the pause. A second one reports to the database that
+          // this process has paused.
           pause.refresh();
         }
       }

@@ -20,7 +20,10 @@ final class Restores {
   private enum Way {
     COPY,
     SNAPSHOT,
-    /** No pod runs to detect this restore, so the operator recovers before starting the pods. */
+    /**
+     * A snapshot is restored while all pods are stopped, so Twinbox cannot detect the restore. The
+     * operator must run the recovery steps before starting the pods.
+     */
     SNAPSHOT_WITHOUT_PODS
   }
 
@@ -71,7 +74,10 @@ final class Restores {
     world.story.tell(Kind.BACK_UP, "A backup is taken at %s.", backup);
   }
 
-  /** Drops the backup, because a backup from before a rename is unusable (docs/guarantees.md). */
+  /**
+   * Drops the backup when the topic's source is renamed. Restoring a backup from before the rename
+   * could emit events twice (docs/guarantees.md).
+   */
   void dropBackup() {
     finish();
     backup = null;
@@ -132,7 +138,10 @@ final class Restores {
     }
   }
 
-  /** Runs inbox-restore for a consumer added after the backup, which restore does not know. */
+  /**
+   * Recovers a consumer's lost messages with inbox-restore, if the consumer was added after the
+   * backup. The command restore misses such a consumer, because the backup has no record of it.
+   */
   private void bringBackIfNew(Pod consumer, Instant restoredTo) {
     if (operator.hasAlert(
         "transactional_inbox_consumer WHERE consumer = '%s'".formatted(consumer.name))) {
@@ -193,7 +202,10 @@ final class Restores {
     operator.run(where, commands.group(3));
   }
 
-  /** Skips a restore task. That must do no harm, except as listed in docs/guarantees.md. */
+  /**
+   * Simulates an operator who forgets one step of the restore procedure. This must do no harm,
+   * apart from the exceptions in docs/guarantees.md.
+   */
   private void forget(Task task) {
     world.story.count("forget " + task);
     world.story.tell("The operator forgets the step %s.", task);
@@ -202,7 +214,8 @@ final class Restores {
     } else if (task == Task.REPEAT_REPAIRS) {
       changes.forgetRepairs();
     } else if (task == Task.END_HOLD) {
-      // The operator sees in overview that the database is still on hold, and ends the hold late.
+      // The operator forgot the command restore, so Twinbox is still not processing events. The
+      // command overview shows this, and the operator then runs the forgotten step.
       world.flow();
       forgotten = null;
       tasks.addFirst(task);
@@ -219,7 +232,8 @@ final class Restores {
       world.tick();
       machines.pods.forEach(Pod::heartbeat);
       if (operator.hasAlert(JUST_DIED)) {
-        // Let dead pods' heartbeats expire now, because the clock stands still while restore waits.
+        // The command restore waits until the heartbeats of crashed pods have expired. The
+        // simulated clock does not advance during a command, so advance it beforehand.
         world.pass(Duration.ofSeconds(16));
         machines.pods.forEach(Pod::heartbeat);
       }
@@ -228,7 +242,8 @@ final class Restores {
         printed += result.out();
         return;
       }
-      // restore should fail only because produce has not run yet, so run produce and retry.
+      // The only expected reason for the command restore to fail is that produce has not run yet.
+      // So run produce, and try again.
       world.produce();
     }
     throw new Model.Violation("Endless hold", "restore keeps failing");

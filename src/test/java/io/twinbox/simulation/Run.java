@@ -12,7 +12,10 @@ import java.util.List;
 /** One simulation: runs the steps, ends all faults, and checks that every order is completed. */
 final class Run {
 
-  /** Recovery rounds per order. Each repair takes a round, while later messages are held back. */
+  /**
+   * How many rounds of repairs the end of a simulation allows per order. Failed messages may need a
+   * round each, because one holds back the later messages with the same ordering key.
+   */
   private static final int ROUNDS_PER_ORDER = 4;
 
   private static final String SCHEDULED =
@@ -125,7 +128,8 @@ final class Run {
       }
       case SETTLE_FAILURES -> failures.settle(choice);
       case RECONCILE -> {
-        // reconcile's result is final only for rows older than the lookback, so let time pass.
+        // Usually let time pass first. reconcile gives no final result for a recent time range,
+        // because late BigQuery rows could still arrive in it.
         if (choice / 8 % 3 < 2) {
           pass(Kind.MINUTES_PASS, Duration.ofMinutes(130));
           world.produce();
@@ -201,10 +205,13 @@ final class Run {
       world.pass(Duration.ofMinutes(20));
       machines.consumers.forEach(Pod::wake);
       world.flow();
-      // Clock jumps skip heartbeats, so stop reconcile from seeing the consumers as just restarted.
+      // Advancing the clock leaves a gap in the heartbeats, so the consumers look as if they had
+      // just come back from an outage. Clear that mark, or reconcile would allow them time to catch
+      // up.
       machines.inbox.jdbc.update("UPDATE transactional_inbox_consumer SET returned_at = NULL");
       world.check();
-      // Start with the second suitable repair, to test more than the first and safest choice.
+      // Twinbox may suggest several repairs for a failure, with the safest first. Adding 1 makes
+      // the operator start with the second, so that the riskier ones get tested too.
       boolean foundFailures = failures.settle(round + 1);
       if (isScheduled || operator.hasAlert(SCHEDULED)) {
         continue;

@@ -41,7 +41,10 @@ final class Services implements HttpHandler {
   /** The accounts that were asked to charge each order. */
   private final Multimap<Integer, String> accounts = HashMultimap.create();
 
-  /** The orders whose first mail Twinbox knows was sent, because it has requested the second. */
+  /**
+   * The orders for which Twinbox has requested the second of their two mails. That request shows
+   * that Twinbox knows that the first mail was sent.
+   */
   final Set<Integer> confirmedMails = new HashSet<>();
 
   Services(World world) {

@@ -45,7 +45,7 @@ class SimulationTest {
   }
 
   @Test
-  void theFirst65SeedsPassAndCoverEveryKindOfStepAndRepair() {
+  void aFixedSetOfRandomScenariosPassesAndCoversEveryKindOfStepAndRepair() {
     Map<String, Integer> effects = runSeeds(1, 65);
 
     assertThat(effects.keySet())
@@ -73,23 +73,23 @@ class SimulationTest {
   }
 
   @Test
-  void reconcileSuggestsNoReplayOfAnEventEmittedAgainWithANewIdAfterARestore() {
+  void theReconcileCommandDoesNotSuggestReplayingADuplicateCausedByARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW RECONCILE:20");
   }
 
   @Test
-  void replayingAllDeadLettersSkipsAnEventEmittedAgainWithANewIdAfterARestore() {
+  void replayingAllDeadLettersSkipsADuplicateEventCausedByARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY FLOW RESTORE:2 FLOW REPLAY_ALL");
   }
 
   @Test
-  void replayingAllDeadLettersDoesNotRepeatACallWhoseNewIdempotencyKeyWasLostInARestore() {
+  void replayingAllDeadLettersDoesNotRepeatACallWhoseIdempotencyKeyWasLostInARestore() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
   }
 
   @Test
-  void inboxRestoreFindsFollowUpEventsInTheConsumersOwnDatabase() {
+  void afterARestoreEventsEmittedByAHandlerAreRecoveredFromTheConsumersOwnDatabase() {
     assertHolds("TWO_DATABASES CRASH_AFTER_REQUEST:285 EVENT FLOW BACK_UP FLOW RESTORE");
   }
 
@@ -100,12 +100,12 @@ class SimulationTest {
   }
 
   @Test
-  void whenARenamedSourceBlocksInboxHistoryTheErrorPrintsACommandThatFixesIt() {
+  void ifImportingPastEventsFailsBecauseTheirSourceWasRenamedTheSuggestedFixWorks() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   @Test
-  void erasingAnOldEventDoesNotMakeReconcileExpectOldEventsAtANewConsumer() {
+  void eventsOlderThanAConsumerAreNotReportedAsLostAfterOneOfThemIsErased() {
     assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
     assertHolds("ROW FLOW ADD_LEDGER ERASE RECONCILE");
   }
@@ -116,7 +116,7 @@ class SimulationTest {
   }
 
   @Test
-  void anOrderBookedByHandFromReconcilesCsvFileIsNotBookedAgainByARepublish() {
+  void republishingDoesNotDuplicateAnOrderThatAnOperatorAddedToTheLedgerByHand() {
     Run run = run(Step.parse("LATE_ROW PRODUCE ERASE FLOW RECONCILE REPUBLISH FLOW"));
 
     assertThat(run.violation).as("%s", run).isNull();
@@ -124,22 +124,22 @@ class SimulationTest {
   }
 
   @Test
-  void restoreRecognisesAConsumerAddedAfterTheBackupEvenIfAnEventIsErasedDuringTheHold() {
+  void erasingAnEventJustAfterARestoreDoesNotBreakTheRecoveryOfANewConsumer() {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
   @Test
-  void aNewConsumerGetsTheHistoryEvenIfAnEventWasErased() {
+  void aNewConsumerCanImportPastEventsEvenIfOneWasErased() {
     assertHolds("EVENT EVENT:536 FLOW ERASE ADD_BILLING");
   }
 
   @Test
-  void repeatingInboxHistoryAfterARestoreDoesNotWaiveTheCallsOfNewerEvents() {
+  void importingPastEventsAgainAfterARestoreDoesNotSkipTheCallsForNewerEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
   @Test
-  void withTwoDatabasesReconcilePrintsNoDeadLetterIdThatCouldBeMistakenForAnEventKey() {
+  void theReconcileCommandPrintsNoDeadLetterIdThatCouldBeMistakenForAnEventKey() {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
@@ -155,7 +155,7 @@ class SimulationTest {
   }
 
   @Test
-  void afterARestoreReplayingByErrorTextDoesNotRepeatACallMadeWithANewIdempotencyKey() {
+  void aReplayAfterARestoreDoesNotRepeatACallThatAnOperatorRetriedAfterTheBackup() {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 
@@ -181,7 +181,7 @@ class SimulationTest {
   }
 
   @Test
-  void afterARestoreNoReminderIsSentTwiceAndRemindersMonthsLaterAreNotInDoubt() {
+  void aRestoreNeitherDuplicatesScheduledRemindersNorBlocksThoseDueMonthsLater() {
     assertHolds("REMINDERS BACK_UP EVENT FLOW DAYS_PASS FLOW DAYS_PASS FLOW RESTORE");
   }
 

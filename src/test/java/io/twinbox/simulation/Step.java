@@ -14,7 +14,10 @@ record Step(Kind kind, int choice) {
   /** The number of possible choices. It has many divisors, so that picking by modulo is even. */
   private static final int CHOICES = 720;
 
-  /** Generates a seed's steps from a random subset of kinds, so that rare combinations occur. */
+  /**
+   * Generates the random steps of a simulation. Each seed uses only some kinds of steps, which
+   * makes otherwise rare combinations of them more likely.
+   */
   static List<Step> ofSeed(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Kind> orders = Stream.of(Kind.values()).filter(k -> k.use == Kind.Use.ORDER).toList();
@@ -37,8 +40,9 @@ record Step(Kind kind, int choice) {
       steps.add(backup, new Step(Kind.BACK_UP, 0));
     }
     if (random.nextBoolean()) {
-      // Start with a charged order. Most backups would otherwise precede the first charge, and so
-      // leave no recent calls in doubt.
+      // Charge one order at the very start, so that backups show billing as an active consumer.
+      // Only then does Twinbox offer to repeat its recent calls after a restore. Without this step,
+      // most backups would be taken too early to test that.
       steps.addAll(0, parse("EVENT FLOW"));
     }
     return steps;

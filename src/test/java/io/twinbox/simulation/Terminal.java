@@ -110,7 +110,10 @@ final class Terminal {
     }
   }
 
-  /** Returns the simulated time, but fails a command that waits two minutes for it to advance. */
+  /**
+   * Returns the simulated time, which stands still during a command. Throws after two real minutes,
+   * because a command that waits for this clock would never end.
+   */
   private static Instant unlessStuck(Instant now, long start) {
     if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(2)) {
       throw new Violation("Endless wait", "a command waits for the clock, which stands still");
@@ -118,7 +121,10 @@ final class Terminal {
     return now;
   }
 
-  /** Returns a command parser. Building one is slow, so stateless SQL operations reuse theirs. */
+  /**
+   * Returns a command-line parser. Building one is slow, so it is reused for commands that only run
+   * an SQL file, which keep no state between runs.
+   */
   private CommandLine line(Map<String, String> variables, String command) {
     Path folder = Path.of(variables.remove("twinbox.topic.dir"));
     if (lines.size() > 100) {

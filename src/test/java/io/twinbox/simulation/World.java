@@ -90,7 +90,10 @@ final class World {
     machines.databases().forEach(database -> database.setClock(now));
   }
 
-  /** Advances the clock. A consumer with a backlog counts as down, and so writes no heartbeat. */
+  /**
+   * Advances the simulated clock, and lets the pods write heartbeats. A consumer with waiting
+   * messages writes none: if it had been running all that time, it would have processed them.
+   */
   void pass(Duration time) {
     now = now.plus(time);
     tick();
@@ -300,7 +303,10 @@ final class World {
     machines.pods.forEach(pod -> pod.wire = sql -> {});
   }
 
-  /** Reads the consumers' tables, and has the model check them and the services' records. */
+  /**
+   * Checks that no booking, charge or mail is duplicated or forbidden, and that no scheduled event
+   * was published early.
+   */
   void check() {
     rows.clear();
     machines

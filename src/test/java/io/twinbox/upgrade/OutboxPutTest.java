@@ -95,7 +95,8 @@ class OutboxPutTest {
   /** Drivers can pass a map only to a jsonb parameter, so the script must make attributes jsonb. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theOptionalScriptLetsDriversPassMapsAndStrings(boolean beforeTheUpgrade) throws IOException {
+  void anOptionalUpgradeScriptLetsDatabaseDriversPassEventAttributesAsMapsOrStrings(
+      boolean beforeTheUpgrade) throws IOException {
     JdbcTemplate database = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
     String script = Files.readString(Path.of("sql/upgrade/outbox-put-maps.sql"));
     String afterMigrate = Files.readString(Path.of("sql/schema/afterMigrate.sql"));

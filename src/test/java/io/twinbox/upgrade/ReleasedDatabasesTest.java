@@ -66,7 +66,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
       statement.execute(
           Files.readString(Path.of("src/test/resources/released/%s.sql".formatted(version))));
     }
-    // The dump ties its consumers to subscriptions of another Google project, so delete the ties.
+    // The dump records each consumer's Pub/Sub subscription, which is in another Google project.
+    // Delete these records, so that the consumers can use this test's subscriptions.
     if (count("pg_tables WHERE tablename = 'transactional_inbox_consumer'") > 0) {
       jdbc.execute("TRUNCATE transactional_inbox_consumer");
     }
@@ -113,7 +114,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT id FROM inbox_dead ORDER BY 1", Long.class))
         .isEqualTo(dead);
     assertThat(count("twinbox_audit")).isEqualTo(repairs);
-    // Each dump has an old changed row, which must count as accepted so that it raises no alert.
+    // Each dump records a BigQuery row that changed after its event was emitted. After the upgrade,
+    // that old change must be marked as accepted, so that it raises no alert.
     assertThat(
             jdbc.queryForList(
                 "SELECT accepted_hash = payload_hash FROM produce_changed", Boolean.class))
@@ -301,8 +303,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void pastEventsThatAnEarlierVersionStoredWithWaivedCallsAreAppliedWithoutCalls()
-      throws Exception {
+  void callsThatAnEarlierVersionMarkedAsSkippedAreStillSkippedAfterAnUpgrade() throws Exception {
     restore("55a1fdc");
     createTopicAndSubscription(true);
     topicFile(
@@ -322,7 +323,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void theUpgradeClearsTheQueueOfATruncatedOutbox() throws Exception {
+  void anUpgradeRemovesQueueEntriesLeftBehindByTruncatingTheOutboxTable() throws Exception {
     restore("55a1fdc");
     jdbc.execute("TRUNCATE pubsub_outbox CASCADE");
     assertThat(count("pubsub_outbox_queue")).isPositive();

@@ -193,7 +193,7 @@ class RollingUpgradeTest extends TwinboxTest {
             start("dispatch,consume", "provider.url=" + provider.url(), "provider.key=secret");
         awaitNewCharges(chargesPerStep);
         stop(released);
-        // Expire the leases, or messages sent to the stopped pod would wait for a minute.
+        // Make Pub/Sub redeliver the stopped pod's messages now, instead of after a minute.
         pubSub.expireLeases();
         awaitNewCharges(chargesPerStep);
         released = released(jar, calls);
@@ -227,7 +227,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void neitherVersionRetriesTheOtherVersionsUnfinishedCallWithADifferentBody() throws Exception {
+  void aRequestIsNeverRetriedWithADifferentBodyAfterAnUpgradeOrARollback() throws Exception {
     Path jar = jar("55a1fdc");
     useEmptyDatabase("rolling_lookups");
     jdbc.execute("CREATE TABLE effect (what text); CREATE TABLE debt AS SELECT 500 AS total");
@@ -272,8 +272,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void unfinishedCallsOfTheLastReleaseAreRetriedAfterAnUpgradeButNotAtANewServiceUrl()
-      throws Exception {
+  void anUnfinishedCallIsRetriedAfterAnUpgradeUnlessTheServiceUrlHasChanged() throws Exception {
     useEmptyDatabase("rolling_settings");
     jdbc.execute("CREATE TABLE effect (what text)");
     createTopicAndSubscription();
@@ -305,7 +304,10 @@ class RollingUpgradeTest extends TwinboxTest {
     eventually().until(() -> count("inbox_message WHERE key = '%s'".formatted(key)) == 1);
   }
 
-  /** Emits invoices whose total is the customer's number, so that charges sort by customer. */
+  /**
+   * Emits invoices until {@code done} is set, and returns their number. Each invoice's amount is
+   * its customer's number, so that the test can tell which customer a charge belongs to.
+   */
   private int emitInvoices(AtomicBoolean done) {
     int emitted = 0;
     while (!done.get()) {

@@ -44,7 +44,10 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Adds Cloud Run or Kubernetes. Both use one main.tf, so the topics and database are kept. */
+  /**
+   * Adds the files that deploy the project to Cloud Run or to Kubernetes. Both platforms share the
+   * same main.tf, so adding one keeps the existing Pub/Sub topics and database.
+   */
   void addPlatform(boolean cloudRun) throws IOException {
     if (cloudRun) {
       for (String name : List.of(Environment.CLOUD_RUN, "Dockerfile", "Dockerfile.dockerignore")) {

@@ -35,7 +35,10 @@ public final class DeploymentCheck {
   private final String overlay;
   private final List<Finding> mistakes = new ArrayList<>();
 
-  /** True if the check is for Cloud Run, which runs every query and handler without an overlay. */
+  /**
+   * True if the deployment being checked is on Cloud Run. There, one service runs all queries and
+   * handlers, so they need not be listed in a kustomization.yaml.
+   */
   private final boolean isServed;
 
   private DeploymentCheck(Path folder, boolean isServed) {
@@ -223,8 +226,9 @@ public final class DeploymentCheck {
   }
 
   /**
-   * Reports each dataset that a query reads but main.tf does not list. The totals queries may also
-   * read the datasets that are listed for the folder's query.sql.
+   * Reports each BigQuery dataset that a query reads, but that main.tf gives no access to.
+   * query.sql may read those listed in {@code datasets}. The queries of the command {@code
+   * reconcile} may also read those in {@code reconcile_datasets}.
    */
   private void checkDatasets(Environment environment, String entry, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");

@@ -51,8 +51,8 @@ public record Destination(Path folder, String setting, String value) {
   }
 
   /**
-   * Returns whether this setting is a service URL whose default variable, such as PROVIDER_URL,
-   * could also override another folder's URL.
+   * Returns whether overriding this URL could also change another folder's URL. For example, the
+   * environment variable PROVIDER_URL overrides provider.url in every folder.
    */
   boolean isSharedAmong(List<Destination> all) {
     boolean isProvider = setting.equals(Edition.PROVIDER);
@@ -62,7 +62,11 @@ public record Destination(Path folder, String setting, String value) {
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 
-  /** Returns the variable to set: MAIL_URL for provider.url=${MAIL_URL}, or else PROVIDER_URL. */
+  /**
+   * Returns the environment variable that supplies this setting. For provider.url=${MAIL_URL}, that
+   * is MAIL_URL. If the value has no placeholder, the variable is named after the setting, as in
+   * PROVIDER_URL.
+   */
   public String variable() {
     Matcher reference = REFERENCE.matcher(value);
     return SettingNames.variable(reference.find() ? reference.group(1) : setting);

@@ -61,8 +61,9 @@ public record Environment(Path dir) {
   }
 
   /**
-   * Returns the other environments that deploy at least one of this environment's folders. A
-   * deployment with no folder in common is another part of the same system, so it is left out.
+   * Returns the other environments that deploy at least one of the same topics or consumers, as
+   * staging and production do. A deployment with none in common is left out, because it is a
+   * different part of the system and not a second copy of it.
    */
   List<Environment> others() {
     return in(Folders.above(dir)).stream()

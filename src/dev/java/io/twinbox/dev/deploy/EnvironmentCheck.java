@@ -78,8 +78,9 @@ public final class EnvironmentCheck {
   }
 
   /**
-   * Warns of overlays that extend an environment and change its Google project. They keep the
-   * base's accounts and image, because kustomize runs the base's transformers first.
+   * Warns of a kustomize overlay that builds on an existing environment, but sets another Google
+   * project. It would still use the existing environment's service accounts and image, because
+   * kustomize fills those in before it applies the overlay.
    */
   private void findOverlays(Path dir, List<Environment> all, int depth) {
     Path file = dir.resolve(Kustomization.FILE);
@@ -204,7 +205,8 @@ public final class EnvironmentCheck {
     for (Path query : Destination.queries(folder)) {
       String sql = TopicFile.read(query).replaceAll("\\{\\{[\\w.-]+}}", "SETTING");
       for (TableName table : new QueryTables(sql).all()) {
-        // Warn only of literal project ids. They are lower case, unlike the placeholder SETTING.
+        // Warn only if the query hard-codes the Google project id. Settings were replaced with the
+        // word SETTING above, which this lower-case pattern does not match.
         if (table.project().matches("(?!bigquery-public-data)[a-z0-9.-]+")
             && !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA")) {
           warn(
@@ -217,7 +219,10 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** Warns of folders that only the other environment deploys, unless they are commented out. */
+  /**
+   * Warns of topics and consumers that {@code other} deploys, but {@code one} does not. An entry
+   * that is commented out in kustomization.yaml counts as left out on purpose.
+   */
   private void findMissingFolders(Environment one, Environment other) {
     Path file = one.dir().resolve(Kustomization.FILE);
     for (Path folder : other.folders()) {
@@ -291,7 +296,10 @@ public final class EnvironmentCheck {
                 "%s and %s share %s. Make sure that this is intended".formatted(one, other, name)));
   }
 
-  /** Returns what identifies the Terraform state: its backend location or local file's lineage. */
+  /**
+   * Returns the values that identify an environment's Terraform state. For a remote state, that is
+   * its location, such as bucket and prefix. For a local state file, it is the id in "lineage".
+   */
   private static List<String> states(Environment one) {
     List<String> states =
         new ArrayList<>(

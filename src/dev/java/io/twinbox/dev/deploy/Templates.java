@@ -105,13 +105,15 @@ public record Templates(
   }
 
   /**
-   * Makes topic.properties ask for the query's start time. Also sets twinbox.edition if it is
-   * missing, because without an edition the query would start in 1970.
+   * Adds the setting for the query's start time to topic.properties, for the user to fill in. Also
+   * adds twinbox.edition if it is missing. Without that setting, the start time is optional, and
+   * the query would read all rows since 1970.
    */
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    // Use edition 0.7 if the folder has a handler, because 0.9 would change how it behaves.
+    // If the folder already has a handler, set twinbox.edition to 0.7. The stricter rules of 0.9
+    // would change how that handler behaves.
     String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_9;
     String edition =
         settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=" + version + "\n";
@@ -128,7 +130,10 @@ public record Templates(
     writeQueryTest();
   }
 
-  /** Writes query.test.yaml only if it can pass: the SQL is unedited and local BigQuery runs. */
+  /**
+   * Writes the sample test query.test.yaml, but only if it can pass. That requires that the user
+   * has not edited the generated SQL files, and that this machine can run the local BigQuery.
+   */
   private void writeQueryTest() throws IOException {
     if (consumer != null
         && LocalBigQuery.MISSING == null

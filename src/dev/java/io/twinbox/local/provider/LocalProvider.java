@@ -120,7 +120,10 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /** Returns the made or declined calls as CSV, in the format that {@code call-settle} reads. */
+  /**
+   * Returns the idempotency key and response of each request that succeeded or whose payment was
+   * declined. The format is the CSV that the command {@code call-settle} reads.
+   */
   private String export() {
     return answers.entrySet().stream()
         .filter(call -> call.getValue().status < 300 || call.getValue().status == 402)

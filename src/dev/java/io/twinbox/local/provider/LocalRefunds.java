@@ -12,7 +12,10 @@ final class LocalRefunds {
 
   static final String PATH = "/v1/refunds";
 
-  /** Maps Stripe's test cards to the status of their refunds. The stand-in never updates it. */
+  /**
+   * The status that a refund gets for each of Stripe's special test cards. Unlike in the real
+   * Stripe, a refund's status never changes afterwards.
+   */
   private static final Map<String, String> STATUS =
       Map.of("pm_card_pendingRefund", "pending", "pm_card_refundFail", "failed");
 

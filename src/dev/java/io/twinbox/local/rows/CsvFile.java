@@ -137,9 +137,11 @@ final class CsvFile {
   }
 
   /**
-   * Returns whether a line is a spreadsheet's total: a label such as "Total", followed only by
-   * numbers. A customer may be named Total too, so the line must also lack a value that all other
-   * lines have, or be their sum. A last line without a label must meet both conditions.
+   * Returns whether a CSV line is a spreadsheet's totals row, and not data.
+   *
+   * <p>A totals row has a label such as "Total", followed only by numbers. A customer could be
+   * named Total too, so one more sign is required: the line leaves a column empty that all other
+   * lines fill, or it contains their sum. The last line needs no label if it shows both signs.
    */
   private static boolean isTotal(
       CSVRecord record, List<JsonNode> order, Collection<CSVRecord> all) {

@@ -119,7 +119,10 @@ public final class AdminSession implements AutoCloseable {
         .forEach(grant -> execute(grant, grant));
   }
 
-  /** Runs a business-tables.sql. Skips or rejects a file that does more than add empty tables. */
+  /**
+   * Runs a business-tables.sql, which may only add empty tables. The file is skipped if it adds
+   * nothing, or would drop, empty or recreate a table. If it writes rows, this method throws.
+   */
   public String createTables(Path file) throws SQLException {
     Set<String> before = objects();
     long rows = rowsWritten();
@@ -153,7 +156,10 @@ public final class AdminSession implements AutoCloseable {
     return "Ran " + file;
   }
 
-  /** Runs a business-grants.sql, and skips statements whose object, such as a policy, exists. */
+  /**
+   * Runs a business-grants.sql. Skips any statement that creates something that already exists,
+   * such as a row security policy.
+   */
   public String grantRights(Path file, String consumer) throws SQLException {
     StringBuilder report = new StringBuilder("Ran " + file);
     for (Step step : Iterables.concat(new PsqlScript(List.of(file), consumer).sessions)) {
@@ -170,8 +176,9 @@ public final class AdminSession implements AutoCloseable {
   }
 
   /**
-   * Returns whether the newest role, twinbox_reconcile, lacks access to Twinbox's tables. Only the
-   * migration Job can grant that access, because it owns the tables.
+   * Returns whether the migration Job must run to give the role twinbox_reconcile access to
+   * Twinbox's tables. That role was introduced later than the others, so it may still lack access.
+   * Only the Job can grant it, because the Job's user owns the tables.
    */
   public boolean needsMigrate() {
     return Boolean.FALSE.equals(

@@ -41,7 +41,10 @@ final class Loader {
               + "|SET (SESSION |LOCAL )?(ROLE|SESSION AUTHORIZATION|AUTHORIZATION|client_encoding)\\b"
               + "|SELECT (\\* FROM )?(pg_catalog\\.)?pg_create_logical_replication_slot\\b");
 
-  /** Statements that reach beyond the database. They are skipped, or refused on a shared server. */
+  /**
+   * Matches statements that affect more than the current database. On a team's shared server they
+   * cause an error, and on a temporary server they are skipped.
+   */
   private static final Pattern OUTSIDE_DATABASE =
       pattern("DROP DATABASE |(CREATE|ALTER|DROP|COMMENT ON) SUBSCRIPTION ");
 
@@ -67,7 +70,10 @@ final class Loader {
           "(PREPARE TRANSACTION|\\w+ PREPARED|COPY .* (PROGRAM|TO) ')|(SELECT|DO) .*\\bpg_(terminate_backend|cancel_backend"
               + "|reload_conf|promote|stat_reset_shared|(drop|create_physical)_replication_slot) ?\\(");
 
-  /** Matches "SQLSTATE statement" for failures that are ignored as they cannot affect a handler. */
+  /**
+   * Matches the errors that are ignored because they cannot affect a handler, such as creating a
+   * role that exists. The text to match is the SQLSTATE, a space and the failed statement.
+   */
   private static final Pattern IGNORABLE_ERRORS =
       pattern(
           "42710 CREATE (ROLE|GROUP|USER(?! MAPPING)) |42P06 CREATE SCHEMA |42704 SET |22023 SET default_tablespace"
@@ -153,8 +159,9 @@ final class Loader {
     if (setting.matches()) {
       runWithRoles(step.with("ALTER DATABASE %s %s".formatted(database, setting.group(2))));
     } else if (owner.matches() && !step.is(SKIPPED)) {
-      // Skip OWNER TO, because an owner would need permissions that a dump omits. Use GRANT ALL
-      // instead, so that the members of the owning role keep their access.
+      // Replace ALTER ... OWNER TO with GRANT ALL. Making the role the owner would require
+      // permissions that a dump does not include. The grant still lets the role's members use the
+      // object.
       String kind = owner.group(1).replaceFirst("(?i)VIEW", "TABLE");
       if (kind.matches("(?i)TABLE|SEQUENCE|SCHEMA|FUNCTION|PROCEDURE")
           && !owner.group(2).matches("(?i)IF EXISTS .*")) {
@@ -171,7 +178,8 @@ final class Loader {
     Set<String> created = new HashSet<>();
     try {
       if (server.isShared() && step.is(MAY_CREATE_ROLES)) {
-        // Create the statement's roles first as throwaway roles, so that they are dropped later.
+        // The statement may create roles, which would stay on the shared server for ever. So create
+        // them here first, marked as temporary, so that Twinbox drops them later.
         for (Matcher role = NEW_ROLE.matcher(step.text()); role.find(); ) {
           createRole(query("SELECT (parse_ident(%s))[1]".formatted(literal(role.group(1)))), step);
         }
@@ -240,12 +248,19 @@ final class Loader {
     execute(isIdle ? "COMMIT" : "RELEASE twinbox_step");
   }
 
-  /** Returns this session's write count in the server-wide catalogs, and a hash of their rows. */
+  /**
+   * Returns two values that show whether a statement has changed server-wide objects, such as
+   * roles. One is the number of rows that this session has written to the server-wide catalogs. The
+   * other is a hash of those catalogs.
+   */
   private String[] serverState() throws SQLException {
     return (server.isShared() ? query(SERVER_STATE) : " ").split(" ", 2);
   }
 
-  /** Returns the error for a server-wide statement, which is rolled back as the session closes. */
+  /**
+   * Returns the error for a statement that may change the whole server, not just this database. If
+   * the statement has already run, it is rolled back when the session closes.
+   */
   private static UnsupportedException refusal(Step step) {
     return new UnsupportedException(
         step.at(0)

@@ -128,7 +128,8 @@ final class PsqlScript {
               .formatted(
                   place, path, includeStack.contains(real) ? "includes itself" : "does not exist"));
     }
-    // Skip a file that another consumer has included, because a local run has only one database.
+    // Skip a file that another consumer's script has already included. In a local run, all
+    // consumers share one database, so the file would create its tables twice.
     if (!includedBy
         .computeIfAbsent(real, key -> includeStack.getLast())
         .equals(includeStack.getLast())) {

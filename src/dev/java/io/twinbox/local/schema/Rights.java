@@ -136,8 +136,9 @@ final class Rights {
   }
 
   /**
-   * Warns of permissions that a statement lacks. Runs it with NULL parameters, because PostgreSQL
-   * checks most permissions before it reads any value.
+   * Warns if the consumer's database user lacks a permission that the statement needs. Running the
+   * statement with NULL for every parameter is enough to find out, because PostgreSQL checks most
+   * permissions before it reads any value.
    */
   void check(Connection connection, Statement statement) {
     JdbcTemplate session = ThrowawayDatabase.jdbc(connection);
@@ -178,7 +179,10 @@ final class Rights {
       this.work = work;
     }
 
-    /** Adds permissions until the SQL behaves as expected or none remain. Returns its error. */
+    /**
+     * Reruns the SQL with more and more permissions, until it has the expected outcome or there are
+     * no more permissions to try. Returns the last attempt's error, or an empty string.
+     */
     String grantUntil(String expected) {
       String outcome = attempt(role, added);
       while (!outcome.equals(expected) && added.addAll(missingRights(outcome))) {

@@ -21,9 +21,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 public final class ThrowawayDatabase implements TestDatabase {
 
   /**
-   * Matches the SET statements in business-tables.sql that still apply to {@code check} and {@code
-   * test}, for compatibility with 0.5.0: a time zone, a custom setting or a non-default search
-   * path.
+   * Matches SET statements for the time zone, a custom setting or a non-default search path. If
+   * business-tables.sql has such a statement, it also applies while the commands {@code check} and
+   * {@code test} run. This keeps the behaviour of Twinbox 0.5.0.
    */
   private static final Pattern SETTING =
       PsqlScript.pattern(

@@ -19,7 +19,10 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Creates temporary databases and roles on a PostgreSQL server, and drops them when closed. */
 public final class ThrowawayServer implements AutoCloseable {
 
-  /** The prefix of the temporary databases. A session with this name marks them as in use. */
+  /**
+   * The prefix of the names of this process's temporary databases. The process also keeps a session
+   * with this name open, which tells other processes not to drop those databases.
+   */
   private final String id = "twinbox_throwaway_" + UUID.randomUUID().toString().substring(24);
 
   private final String address;
@@ -91,7 +94,10 @@ public final class ThrowawayServer implements AutoCloseable {
     return copy("template0");
   }
 
-  /** Copies a template database, which {@code work} fills once per kind. Returns the new name. */
+  /**
+   * Creates a database by copying a template database, and returns the copy's name. There is one
+   * template for each {@code kind}, which {@code work} fills when it is first needed.
+   */
   String create(String kind, Consumer<String> work) {
     return copy(
         templates.computeIfAbsent(
@@ -135,7 +141,8 @@ public final class ThrowawayServer implements AutoCloseable {
       try {
         admin.execute(statement);
       } catch (DataAccessException e) {
-        // Report only this run's objects. Other leftovers may be in use or have another owner.
+        // Report a failed DROP only if this process created the database or role. Those of other
+        // processes may still be in use, or belong to another user.
         if (isShared && statement.contains(id)) {
           System.err.printf("%s failed: %s%n", statement, e.getMostSpecificCause().getMessage());
         }

@@ -1,7 +1,8 @@
 -- What the handler may do with the consumer's tables in production. `twinbox grant` runs it, or psql -v consumer=USER.
 GRANT INSERT ON %TABLE% TO :"consumer";
 
--- What reconcile reads to compare amounts: in maintain, and in the nightly job, whose role is optional.
+-- Lets `twinbox reconcile` read the table to compare amounts. It has the role twinbox_maintain in the maintain pod, and
+-- twinbox_reconcile in the nightly job. The second role is optional, so it may not exist.
 GRANT SELECT ON %TABLE% TO twinbox_maintain;
 DO $$
 BEGIN

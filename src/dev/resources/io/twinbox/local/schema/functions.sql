@@ -1,6 +1,7 @@
 -- Creates the extra functions that tests need in a throwaway database. Runs after sql/commands/test/functions.sql.
 
--- Returns all rows of a table, because in a throwaway database only business-tables.sql and the test have written rows.
+-- Returns the rows that a test's expectations are compared with. In a throwaway database, these are all rows of the table,
+-- because only business-tables.sql and the test itself have written to it.
 CREATE OR REPLACE FUNCTION pg_temp.written_rows(name text)
 RETURNS SETOF json
 LANGUAGE plpgsql

@@ -1,5 +1,6 @@
--- Returns the permissions that a role lacks on the objects named in an error, and on the search path's schemas, whose tables are invisible
--- without USAGE. If either of two permissions would be enough, the caller keeps the one that is listed later.
+-- Returns the permissions that might fix an error, which are those that the role lacks on the objects named in the error message.
+-- The schemas on the search path are always checked too, because their tables are invisible without USAGE. The order of the
+-- result matters. If either of two permissions fixes the error, the caller suggests the later one.
 WITH words AS (
   SELECT ' ' || regexp_replace(:error, '\W+', ' ', 'g') || ' ' AS text
 ),
@@ -29,7 +30,8 @@ rights (name, object, privilege, is_held, rank) AS (
   WHERE oid >= 16384
 )
 SELECT privilege, object,
-       -- Flag Twinbox's own functions: if a handler may not execute one, it is meant for operators or other processes.
+       -- True for a missing permission on one of Twinbox's own functions. Handlers lack such a permission on purpose, because the
+       -- function is meant for operators or for other Twinbox processes.
        privilege = 'EXECUTE' AND position(quote_literal(name) IN :roles_script) > 0 AS is_repair
 FROM rights, words
 WHERE NOT is_held AND strpos(text, ' ' || btrim(regexp_replace(name, '\W+', ' ', 'g')) || ' ') > 0

@@ -1,5 +1,7 @@
--- Returns how many rows this session has written to the server-wide catalogs, and a hash of their entries for non-throwaway objects. If
--- both values change, a statement has changed the server. If only one does, the change is temporary or from another session.
+-- Detects whether a statement changed server-wide objects, such as roles. The caller compares the results from before and after
+-- it. Returns the number of rows that this session has written to the server-wide catalogs, and a hash of those catalogs. The
+-- hash leaves out the throwaway database and roles. Both values must differ for a change to count. If only one does, the change
+-- concerns a throwaway object, or another session made it.
 WITH written AS (
   SELECT relname, pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid) + pg_stat_get_xact_tuples_deleted(oid) AS n
   FROM pg_class

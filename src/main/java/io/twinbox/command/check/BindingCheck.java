@@ -62,7 +62,8 @@ public final class BindingCheck {
 
   private static Map<Class<?>, String> findSettingsClasses() {
     Map<Class<?>, String> holders = new LinkedHashMap<>();
-    // Check the connection pool's settings too, because docs/configure.md documents one of them.
+    // Also check the settings of the Hikari connection pool. They are not Twinbox's own, but users
+    // set them, because docs/configure.md describes one.
     holders.put(HikariConfig.class, "spring.datasource.hikari");
     var scanner = new ClassPathScanningCandidateComponentProvider(false);
     scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class));
@@ -110,7 +111,8 @@ public final class BindingCheck {
   }
 
   private static Finding invalid(String topicDir, String name, FieldError error) {
-    // A constraint across several settings is a boolean method, whose message names the settings.
+    // A rule that involves several settings is written as a boolean method. Its error message
+    // already names those settings, so do not add a field name to it.
     boolean several = error.getRejectedValue() instanceof Boolean;
     return at(
         topicDir,

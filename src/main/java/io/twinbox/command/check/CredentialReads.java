@@ -13,7 +13,10 @@ import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.ToDefinition;
 
-/** Finds steps that read a header set by {@code outputHeader}, which is a send-only credential. */
+/**
+ * Finds route steps that read a credential header, which is a header that an SQL step has set with
+ * the option {@code outputHeader}. A route may send such a header, but must not read it.
+ */
 record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   List<Finding> find() {

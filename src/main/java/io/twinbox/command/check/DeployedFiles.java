@@ -36,7 +36,10 @@ final class DeployedFiles {
     return findings;
   }
 
-  /** Fixes the file list. Additions precede removals, because an empty list cannot be added to. */
+  /**
+   * Corrects the list of files in kustomization.yaml. It adds the missing files before it removes
+   * the deleted ones, because a new entry can only be inserted after an existing one.
+   */
   static void fix(Path topicDir, List<Path> used, Consumer<String> changes) {
     for (String file : missing(new Kustomization(topicDir), topicDir, used)) {
       Kustomization lists = new Kustomization(topicDir);

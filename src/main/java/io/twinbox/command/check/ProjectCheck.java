@@ -94,7 +94,11 @@ public final class ProjectCheck {
         .map(finding -> finding.asNoteBefore(Edition.V0_9));
   }
 
-  /** Returns topic + service URL + suffix for each idempotency key whose suffix is constant. */
+  /**
+   * Describes the idempotency keys that a consumer sends, each as topic + service URL + key suffix.
+   * Two consumers with an equal description would send the same key to the same service. Keys whose
+   * suffix is computed at run time are left out.
+   */
   private static Stream<String> keys(Path dir) {
     String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";
     if (topic.isEmpty() || setting(dir, "twinbox.consume.repeat-call").matches("0\\D*")) {

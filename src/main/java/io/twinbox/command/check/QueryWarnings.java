@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
 /**
- * Finds patterns in a query's text that probably lose or repeat events. Uncertain cases are not
- * reported, because a test with several {@code runs} can decide them.
+ * Finds patterns in a BigQuery query's text that probably lose or repeat events. Uncertain cases
+ * are not reported. The user can find those with a test that runs the query several times.
  */
 public final class QueryWarnings {
 
@@ -138,12 +138,18 @@ public final class QueryWarnings {
       return false;
     }
     boolean picksOne = call.inside().stream().anyMatch(token -> token.is("LIMIT"));
-    // MAX in the event key is safe: the highest version is in the newest row, which @since selects.
+    // An event key may contain MAX(version). The @since filter hides only older rows, and the
+    // highest version is in the newest row, so the filter does not change the key.
     boolean isVersion = call.is("MAX") && key.contains(use);
     return call.is(NUMBERING) ? key.contains(use) : call.is(AGGREGATE) && !picksOne && !isVersion;
   }
 
-  /** Warns if the @since filter on table {@code alias} ("" if unknown) skews an aggregate. */
+  /**
+   * Warns if an aggregate such as SUM sees only some rows of a group, because a filter on {@code
+   * @since} hides the older ones.
+   *
+   * @param alias the alias of the filtered table, or an empty string if it is unknown
+   */
   private void findPartial(List<Use> aggregates, String alias, Condition filter) {
     List<Use> partial =
         aggregates.stream()
@@ -229,8 +235,9 @@ public final class QueryWarnings {
   }
 
   /**
-   * Adds a subquery's @since filters to those of the outer query. A subquery that groups its rows
-   * is skipped, because it only lists the changed groups and hides none of their rows.
+   * Records that a subquery's {@code @since} filters also hide rows from the outer query. This is
+   * not assumed for a subquery with GROUP BY, DISTINCT or an aggregate. Such a subquery typically
+   * lists what has changed, such as order ids, and the outer query reads all rows of those orders.
    */
   private void inherit(Select source, String alias, Map<String, Condition> filters) {
     if (source != null
@@ -282,7 +289,8 @@ public final class QueryWarnings {
     if (!Use.shareColumn(uses, range) && !Use.shareColumn(uses, watermark)) {
       return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
     }
-    // Subtracting from @until, or adding to a row's time, shows that @until is meant as "now".
+    // Look for a condition such as `created_at < @until - INTERVAL 1 DAY`, or one that adds the
+    // interval to the column. It wrongly treats @until as the current time.
     for (List<Token> tokens : Token.split(condition.tokens, COMPARISON)) {
       List<Use> side = condition.select.trace(tokens);
       String shift = has(side, UNTIL) ? ".*_(SUB|DIFF)|-" : ".*_ADD|\\+";

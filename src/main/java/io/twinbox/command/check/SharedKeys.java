@@ -22,8 +22,9 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.support.EndpointHelper;
 
 /**
- * Finds requests of a call that may reuse the idempotency key of an earlier one. This is only a
- * warning, because some services keep separate keys for each path.
+ * Finds HTTP requests in call.camel.yaml that may send the same idempotency key as an earlier
+ * request of that route. This is only a warning, because some services allow the same key on
+ * different URL paths.
  */
 public final class SharedKeys {
 
@@ -72,7 +73,8 @@ public final class SharedKeys {
       } else if (step instanceof SplitDefinition || step instanceof LoopDefinition) {
         used = walk(step.getOutputs(), walk(step.getOutputs(), used));
       } else if (step.getShortName().equals("doCatch")) {
-        // A doCatch follows a rejected request, so the idempotency key counts as unused there.
+        // A doCatch block runs after the service has rejected a request. The service did not act on
+        // that request, so the block may send the same idempotency key again.
         used |= walk(step.getOutputs(), false);
       } else {
         used = walk(step.getOutputs(), used && !setsKey(step));

@@ -19,10 +19,16 @@ import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.MethodCallExpression;
 import org.apache.camel.model.language.SimpleExpression;
 
-/** Finds the places in a call where Twinbox cannot tell how to escape a value. */
+/**
+ * Finds the steps of call.camel.yaml that insert a value into an HTTP request in such a way that
+ * Twinbox cannot tell how to escape the value.
+ */
 public final class TemplateCheck {
 
-  /** Matches a Simple function that passes a template on unchanged, so escaping still works. */
+  /**
+   * Matches the expressions of Camel's Simple language that pass text on unchanged, such as
+   * ${body}. Twinbox can then still find and escape the values that were inserted into that text.
+   */
   private static final Pattern KEEPS_PIECES =
       Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
 
@@ -34,8 +40,8 @@ public final class TemplateCheck {
   private final List<Finding> notes = new ArrayList<>();
 
   /**
-   * The names of the headers and variables that hold JSON, form data or a URL. The field {@code
-   * unescaped} has those whose inserted values are not escaped yet.
+   * The names of the headers and variables that hold JSON, form data or a URL. If values were
+   * inserted into that text and still need escaping, the name is also in {@code unescaped}.
    */
   private final Set<String> structured;
 
@@ -85,7 +91,10 @@ public final class TemplateCheck {
     return STRUCTURE.matcher(assignments.outline(value)).find();
   }
 
-  /** Whether a template's values are not escaped yet. JSON and HTML are escaped immediately. */
+  /**
+   * Returns whether the expression builds text, such as a URL or form data, whose inserted values
+   * still need escaping. In JSON and HTML, values are escaped as soon as they are inserted.
+   */
   private boolean isUnescaped(ExpressionDefinition value) {
     String outline = assignments.outline(value);
     return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);

@@ -47,8 +47,8 @@ final class UnconditionalCall {
   }
 
   /**
-   * Whether a {@code validate} step in the call checks a value that the handler's condition also
-   * checks. A null check counts only if the handler has the same null check.
+   * Returns whether a {@code validate} step in call.camel.yaml tests the same value as a condition
+   * in the handler. If the step only compares the value with null, the handler must do the same.
    */
   private static boolean validatesTheSame(
       ProcessorDefinition<?> ofCall, ProcessorDefinition<?> ofHandler) {

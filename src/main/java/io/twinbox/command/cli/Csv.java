@@ -30,7 +30,10 @@ public final class Csv {
         : text(value);
   }
 
-  /** Quotes a cell. A leading apostrophe stops spreadsheets from running =1+1 or making 007 a 7. */
+  /**
+   * Quotes a CSV cell. Adds a leading apostrophe where a spreadsheet might otherwise change the
+   * value, for example by running =1+1 as a formula, or by showing 007 as 7.
+   */
   public static String text(String value) {
     if (value == null) {
       return "";

@@ -42,7 +42,10 @@ public final class Databases {
     this.inboxUrl = inboxUrl;
   }
 
-  /** Treats outbox and inbox as one database if their URLs are equal, as a script may set them. */
+  /**
+   * Treats the outbox and the inbox as one database if their URLs are equal. A user's script may
+   * set both URLs even though there is only one database.
+   */
   public Databases distinct() {
     return inboxUrl.equals(environment.getProperty("spring.datasource.url"))
         ? new Databases(environment, "")
@@ -64,8 +67,9 @@ public final class Databases {
   }
 
   /**
-   * Uses the consumer's database as the outbox too, if the topic's events are only there. That
-   * happens when a handler emits them.
+   * Returns the databases to use for the selected topic. If only the consumer's database has the
+   * topic's events, it is used as the outbox's database too. That happens when a handler emits the
+   * events, because a handler writes to its own database.
    */
   public Databases forTopic() throws SQLException {
     String topic = environment.getProperty("topic.name", "");

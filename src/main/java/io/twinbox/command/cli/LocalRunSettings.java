@@ -54,7 +54,8 @@ public final class LocalRunSettings {
             .filter(Path.class::isInstance)
             .map(Path.class::cast)
             .toList();
-    // Ignore the folder argument of rehearse: it is an edited copy, possibly outside the project.
+    // For the command `rehearse`, do not use the folder argument to find the local run. That folder
+    // is an edited copy of a consumer, and may be outside the project.
     boolean isOfCopy = command.commandSpec().name().equals("rehearse");
     try {
       settings.putAll(local.defaults());

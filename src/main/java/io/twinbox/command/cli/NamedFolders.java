@@ -57,7 +57,8 @@ public final class NamedFolders {
   private void add(Path dir) {
     Environment settings = TopicSettings.read(dir, Map.of());
     Named actual = Named.of(settings);
-    // Use the names in the files: a variable such as TWINBOX_CONSUMER would name all folders alike.
+    // Take the topic's and consumer's names from the folder's files. An environment variable such
+    // as TWINBOX_CONSUMER would override them, and give every folder the same name.
     Named own =
         new Named(
             dir,

@@ -22,7 +22,10 @@ public final class Remarks {
   private int warnings;
   private Environment settings;
 
-  /** Lets this folder's twinbox.edition decide whether later findings are notes or warnings. */
+  /**
+   * Sets the folder that the next findings are about. Its setting twinbox.edition decides whether a
+   * finding of a newer rule is printed as a warning or only as a note.
+   */
   public void about(Path folder) {
     settings = TopicSettings.read(folder, Map.of());
   }
@@ -36,7 +39,10 @@ public final class Remarks {
     settings = null;
   }
 
-  /** Prints a probable mistake as a warning, or as a note if the folder's edition tolerates it. */
+  /**
+   * Prints a probable mistake as a warning. It is only a note if the rule that found it is not
+   * enforced in the folder's twinbox.edition.
+   */
   public void warn(Object warning) {
     if (warning instanceof Finding finding
         && finding.isNote()

@@ -14,7 +14,10 @@ public record Selection(String topic, String consumer, String source) {
   private static final String CONSUMER = "--consumer";
   private static final String SOURCE = "--source";
 
-  /** Marks the options that this class adds, to tell them from a command's own of the same name. */
+  /**
+   * A marker on the options that this class adds to a command. It is needed because a command may
+   * define its own option with the same name, such as --source.
+   */
   private static final String MARK = "selection";
 
   public Selection(String topic, String consumer) {

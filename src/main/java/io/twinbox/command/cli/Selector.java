@@ -25,7 +25,10 @@ public final class Selector {
   /** The commands that work on a folder's files, and find the folder without a database. */
   private static final Set<String> LOCAL = Set.of("check", "emit", "help", "run", "test");
 
-  /** The commands that need the selected folder's files. Other files would give wrong results. */
+  /**
+   * The commands that read the files of the selected topic or consumer. They fail if its folder is
+   * not available, because another folder's files would give wrong results.
+   */
   private static final Set<String> NEED_FILES =
       Set.of("backfill", "inbox-history", "preview", "produce", "reconcile", "rehearse");
 
@@ -76,8 +79,9 @@ public final class Selector {
   }
 
   /**
-   * Returns the selected folders. If the command works on one query and the topic has several,
-   * --source is required, even if one query's folder is named after the topic.
+   * Returns the folders that --topic, --consumer and --source select. Some commands work on a
+   * single query. If the topic has several queries, these commands require --source, and do not
+   * guess from the folders' names.
    */
   private List<Named> folders() {
     List<Named> queries = project.queries(name);
@@ -121,7 +125,9 @@ public final class Selector {
         nameOf.apply(own).equals(name)
             && hasWantedTopic(own.topic())
             && hasWantedSource(own.source());
-    // Reuse the current settings, unless --topic would leave a pod's own consumer selected.
+    // Keep the current settings if they already belong to the requested topic or consumer. The
+    // exception is --topic in a consumer's pod: the user means the whole topic, but the pod's
+    // settings would limit the command to that consumer.
     if (isOwn && (wanted.consumer() != null || own.isTopic())) {
       return settings(own, Map.of());
     }
@@ -159,8 +165,9 @@ public final class Selector {
   }
 
   /**
-   * Rejects a folder name that is also the name of another topic or consumer in the database.
-   * Suggested commands contain such names, for example of renamed consumers or other projects.
+   * Throws if the name in --topic or --consumer could mean either a local folder or a different
+   * topic or consumer in the database. The user may well mean the latter, because Twinbox suggests
+   * commands with names from the database, including old names and those of other projects.
    */
   private void requireNoNamesake(Named folder) throws SQLException {
     String full = nameOf.apply(folder);
@@ -248,7 +255,10 @@ public final class Selector {
     return Path.of(settings.getProperty(START, TopicSettings.folder(settings).toString()));
   }
 
-  /** Whether the selection was found only in the database, so the local files are unrelated. */
+  /**
+   * Returns whether the selected topic or consumer has no local folder, so that its settings came
+   * from the database. The files in the current folder then do not belong to it.
+   */
   public static boolean isRecorded(Environment settings) {
     return settings.containsProperty(IS_RECORDED);
   }

@@ -75,7 +75,8 @@ public record Target(String operation, Side side, String name) {
     } else if (operation.matches("(outbox|produce)-.*|accept-changed|changed-rows")) {
       return topic;
     }
-    // A user-defined operation runs in the same database as its folder's maintain process.
+    // This is a user-defined operation. Run it in the inbox's database for a consumer, and in the
+    // outbox's database for a topic, as the folder's `maintain` process would.
     return new Target(operation, consumer.isEmpty() ? Side.outbox : Side.inbox, "");
   }
 

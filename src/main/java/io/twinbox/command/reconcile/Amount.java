@@ -21,7 +21,10 @@ public record Amount(
     BigDecimal bigQuery,
     BigDecimal postgres) {
 
-  /** Gives both amounts the smallest common scale that is exact, but writes 1.5 as 1.50. */
+  /**
+   * Gives both amounts the same number of decimal places, as few as possible without rounding. One
+   * decimal place becomes two, so that 1.5 is shown as 1.50.
+   */
   public Amount {
     int decimals = Math.max(decimals(bigQuery), decimals(postgres));
     decimals = decimals == 1 ? 2 : decimals;

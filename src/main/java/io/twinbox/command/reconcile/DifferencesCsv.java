@@ -18,8 +18,10 @@ public final class DifferencesCsv {
   private DifferencesCsv() {}
 
   /**
-   * Writes the differences as CSV. If {@code obstacle} returns a reason why a result's amounts are
-   * unsafe to book, the file has that reason instead of the amounts.
+   * Writes the differences between expected and actual amounts as CSV.
+   *
+   * @param obstacle returns why it is unsafe to correct the ledger with a comparison's differences,
+   *     or null. If there is a reason, it is written instead of those differences
    */
   public static void write(List<Balance> balances, Function<Balance, String> obstacle, Writer out)
       throws IOException {

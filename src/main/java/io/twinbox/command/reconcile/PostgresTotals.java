@@ -97,7 +97,10 @@ final class PostgresTotals {
     explained(() -> jdbc.update(insert, values.toArray()));
   }
 
-  /** Returns SQL that casts a grouping column to text: 1.0 becomes 1, and midnight UTC a date. */
+  /**
+   * Returns SQL that converts a GROUP BY column to text in a standard form. The number 1.0 becomes
+   * "1", and a timestamp at midnight UTC becomes just its date.
+   */
   private String groupValue(String name) {
     String text =
         switch (column(name).type()) {

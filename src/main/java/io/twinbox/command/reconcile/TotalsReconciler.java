@@ -68,7 +68,10 @@ public final class TotalsReconciler {
     return Math.min(settings.getRequiredProperty(QUERY_LIMIT, Long.class), Math.max(1, leftToday));
   }
 
-  /** Runs a query that is capped at {@link #limit}. Its cost is recorded with the next result. */
+  /**
+   * Runs a BigQuery query that may bill at most {@link #limit} bytes. The billed bytes are added
+   * up, and saved in the database with the result of the next comparison.
+   */
   public void run(QueryJob job) throws InterruptedException {
     long limit = limit();
     boolean isAll = limit >= settings.getRequiredProperty(QUERY_LIMIT, Long.class);
@@ -85,7 +88,8 @@ public final class TotalsReconciler {
   /**
    * Compares two totals queries, and records the result. An error in a query is recorded as FAILED.
    *
-   * @param end the end of the time range, or null for the time until which the amounts are final
+   * @param end the end of the time range, or null to end at the time before which all events have
+   *     been processed
    * @param followError the error that prevented tracing the events to the inbox, or null
    */
   public Balance compare(TotalsFiles pair, Instant end, String followError, boolean scheduled)
@@ -109,7 +113,11 @@ public final class TotalsReconciler {
     return balance;
   }
 
-  /** Records the nightly result of a folder that has no totals queries, under an empty name. */
+  /**
+   * Records the result of the nightly reconcile for a folder that compares only events, and no
+   * amounts. A result is normally named after the queries that sum the amounts, so here its name is
+   * empty.
+   */
   public void recordEvents(Result result, String reason, Instant end) {
     String name = TopicSettings.reconciledAs(settings);
     Comparison nothing =
@@ -148,7 +156,8 @@ public final class TotalsReconciler {
           new BigQueryTotals(pair.expected(), settings, since, until, limit());
       Columns columns = Columns.of(pair, expected.columns(), booked.columns());
       amounts = new Comparison(jdbc, pair, columns);
-      // Read the ledger first, so that BigQuery's later result covers every row that was booked.
+      // Read the ledger before BigQuery. In the opposite order, a row that arrives between the two
+      // reads could be counted in the ledger but not in BigQuery, and look like a difference.
       load(columns, Map.of("postgres", booked));
       run(expected.job());
       amounts.copy(expected, report);
@@ -170,7 +179,9 @@ public final class TotalsReconciler {
 
   private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
     boolean differs = amounts.differing() > 0;
-    // If the pipeline is idle, equal totals are final: an unread source row would make them differ.
+    // Equal totals also count as final if no events are being processed. No source row can be
+    // waiting to be read, because it would count only in the source's total, and the two totals
+    // would differ.
     boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
     if (amounts.hasNaN) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";

@@ -43,8 +43,9 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final int BATCH_SIZE = 200;
 
   /**
-   * The maximum number of the export's unknown keys to look up in the outbox, which limits memory.
-   * Further keys stay unknown, in which case --others=make makes no call.
+   * Limits memory use when the service's CSV export has idempotency keys that the consumer does not
+   * know. At most this many are looked up in the outbox. Any further keys stay unknown, and while
+   * there are unknown keys, the option --others=make does not make any calls.
    */
   private static final int MAX_UNKNOWN_KEYS = 200_000;
 
@@ -167,7 +168,10 @@ public final class CallSettleCommand implements Callable<Integer> {
     }
   }
 
-  /** Marks export rows whose event has yet to reach the consumer, so they are not seen as wrong. */
+  /**
+   * Marks the rows of the service's CSV export whose event is in the outbox, but has not reached
+   * the consumer yet. Otherwise their idempotency keys would be reported as unknown.
+   */
   private static void markEventsStillToCome(
       NamedParameterJdbcTemplate inbox, Databases databases, MapSqlParameterSource parameters) {
     List<String> unknown =

@@ -35,8 +35,9 @@ final class CommitOptions {
   }
 
   /**
-   * Returns --reason, which only a dry run may omit. The default is a usable reason and not a
-   * placeholder, because people paste the suggested command, whose reason goes to the audit trail.
+   * Returns the value of --reason. A dry run may omit it, and then gets "restore-" plus the date.
+   * This default must be meaningful: the dry run prints it in a command that people paste
+   * unchanged, so it ends up in the audit trail.
    */
   String requireReason() {
     if (isConfirmed && reason == null) {

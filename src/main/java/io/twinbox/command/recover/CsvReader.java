@@ -21,7 +21,12 @@ import java.util.Set;
  */
 final class CsvReader {
 
-  /** A CSV row with its first line number, and the columns with spaces around unquoted text. */
+  /**
+   * A row of a CSV file.
+   *
+   * @param line the number of the line on which the row starts
+   * @param padded the positions of the unquoted cells that had leading or trailing spaces
+   */
   record Row(long line, List<String> cells, Set<Integer> padded) {}
 
   private static final int END = -1;

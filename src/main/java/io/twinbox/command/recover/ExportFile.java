@@ -36,7 +36,8 @@ final class ExportFile {
       titles.add(row);
       csv.forgetSeparator();
     }
-    // Skip title-like rows only if a header follows, because a skipped call would be made again.
+    // The first rows looked like a title. If no header row follows them, treat them as data after
+    // all. Each data row stands for a call that was made, so dropping one would repeat that call.
     if (row == null || !export.readHeader(row)) {
       titles.forEach(title -> calls.accept(export.call(title)));
     }
@@ -58,8 +59,8 @@ final class ExportFile {
     keys = keys.isEmpty() ? columns(row, KEY) : keys;
     List<Integer> responses = columns(row, RESPONSE);
     boolean hasTwoColumns = isBlankFrom(2, row.cells());
-    // A row is not a header just because the second of its two cells ends in "key". That cell may
-    // be a call's response, such as "invalid key".
+    // Do not mistake a data row such as `abc123,invalid key` for the header. Its second cell looks
+    // like the name of the key column, but it is the service's response.
     if (keys.isEmpty() || (hasTwoColumns && keys.get(0) != 0 && responses.isEmpty())) {
       return false;
     }

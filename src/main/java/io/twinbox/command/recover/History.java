@@ -18,9 +18,9 @@ final class History {
   /**
    * Counts of a topic's past events.
    *
-   * @param inBigQuery events whose payload is left only in BigQuery
+   * @param inBigQuery events whose payload is gone from the outbox, but can be read from BigQuery
    * @param changed events from BigQuery whose payload differs from the published one
-   * @param completeFrom a time after the last event whose payload is lost
+   * @param completeFrom the time from which no event's payload is missing
    */
   record Counts(
       long inOutbox,
@@ -37,13 +37,17 @@ final class History {
   }
 
   /**
-   * The reasons why a new consumer might repeat a call that the system it replaces has made.
+   * The problems that could make a new consumer repeat a call, such as a charge, that the system it
+   * replaces has already made. That system made the calls for events before --calls-from.
    *
-   * @param undated the number of BigQuery events that may be from before or after --calls-from
-   * @param example the id of one undated event
-   * @param datedFrom a time after the last undated event was emitted
-   * @param withoutKey unpublished events whose call cannot be waived, for lack of a message key
-   * @param unreadSource a source that was not queried and may have unread rows before --calls-from
+   * @param undated the number of BigQuery events for which it is unknown whether they happened
+   *     before --calls-from
+   * @param example the id of one of those events
+   * @param datedFrom a time just after the last of those events was emitted
+   * @param withoutKey the number of unpublished events that have no message key yet, so that
+   *     Twinbox cannot record that their call must be skipped
+   * @param unreadSource the name of another query of the topic, which may still emit events from
+   *     before --calls-from
    */
   record Doubts(
       long undated,
@@ -72,7 +76,11 @@ final class History {
     execute(statement("create-tables"));
   }
 
-  /** Lists the events in a snapshot, so that payloads stay readable if retention deletes them. */
+  /**
+   * Lists the topic's past events in a temporary table, and returns their counts. Leaves a
+   * REPEATABLE READ transaction open, so that the payloads stay readable even if they expire and
+   * are deleted meanwhile.
+   */
   Counts list() throws SQLException {
     outbox.setAutoCommit(false);
     outbox.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -96,8 +104,8 @@ final class History {
   }
 
   /**
-   * Selects the source whose BigQuery rows will supply the events' times, and returns the earliest
-   * watermark that produce may still read.
+   * Sets the BigQuery query ({@code source}) whose rows will tell when each event happened. Returns
+   * the earliest row timestamp that the command {@code produce} may still read with that query.
    */
   Instant beginDating(String source, String produceFrom) {
     parameters.addValue("query_source", source).addValue("produce_from", produceFrom);
@@ -106,7 +114,10 @@ final class History {
     return ((Timestamp) start.get("unread_from")).toInstant();
   }
 
-  /** Rolls back the event list, whose transaction would block vacuum while BigQuery is read. */
+  /**
+   * Discards the temporary list of past events by rolling back its transaction. Reading BigQuery
+   * can take long, and an open transaction would block PostgreSQL's vacuum all that time.
+   */
   void dropList() throws SQLException {
     outbox.rollback();
     outbox.setAutoCommit(true);

@@ -148,7 +148,8 @@ public final class HistoryCommand implements Callable<Integer> {
           .printf(
               "The subscription %s must exist already. The consumer never receives events that are published before its subscription exists.%n",
               environment.getProperty("subscription.name"));
-      // A dry run stores the events too and rolls back, because calls are counted from them.
+      // If the consumer calls an external service, even a dry run stores the events, and later
+      // rolls back. It needs the stored events to report how many calls they would cause.
       if (copy.commits() || calls) {
         HistoryInbox target = new HistoryInbox(toInbox, parameters);
         long stored = store(history, counts, target);
@@ -172,8 +173,9 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the time until which published events are applied without a call. Repeating the command
-   * must not move this time, because events published since the first run need their call.
+   * Returns the cut-off time for skipping calls to the external service. Events published after it
+   * always get their call. Running inbox-history again must not move the cut-off, or the events
+   * published since the first run would lose their calls.
    */
   private String endOfWaivers(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
     if (waiveUntil != null) {
@@ -194,10 +196,12 @@ public final class HistoryCommand implements Callable<Integer> {
       throws InterruptedException {
     Environment topic = isOwn ? environment : TopicSettings.read(queryDir, Map.of());
     String source = topic.getRequiredProperty("twinbox.source");
-    // Start a day before --from, because a row is published some time after its watermark.
+    // --from refers to the time of publishing, but BigQuery is filtered by each row's own
+    // timestamp, which is earlier. So start reading one day before --from.
     Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
     if (takesOver) {
-      // Also read rows older than --from that produce emitted recently, or has yet to emit.
+      // Go back to the oldest row that the command `produce` may read. Even a row from long before
+      // --from may have become an event only recently, or may still become one.
       Instant start =
           history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
       since = start.isBefore(since) ? start : since;

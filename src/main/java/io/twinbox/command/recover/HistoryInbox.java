@@ -9,12 +9,15 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /**
- * Stores a topic's past events in an open transaction on the consumer's database, and reports how
- * many will cause a call.
+ * Stores a topic's past events in the consumer's database, within the caller's transaction. Also
+ * reports how many of them will cause a call to the external service.
  */
 final class HistoryInbox {
 
-  /** The numbers of past events with and without a call, as count-calls.sql returns them. */
+  /**
+   * How many past events will cause a call to the external service, and how many will not. The
+   * fields are the columns of count-calls.sql.
+   */
   record Calls(
       long waived,
       long called,
@@ -34,7 +37,10 @@ final class HistoryInbox {
     jdbc.getJdbcOperations().execute(History.statement("create-keys"));
   }
 
-  /** Stores a batch and returns the count. For unpublished events, it only records waived calls. */
+  /**
+   * Stores a batch of past events, and returns how many were stored. Unpublished events will arrive
+   * through Pub/Sub, so for those it only records which ones must not call the external service.
+   */
   long add(Batch batch, boolean isPublished) {
     jdbc.update(
         History.statement("add-keys"), Map.of("keys", batch.keys(), "is_published", isPublished));

@@ -47,8 +47,8 @@ public final class InboxCopy {
   }
 
   /**
-   * Returns the consumer's folder, after checking that it is the right one. The folder matters
-   * because its files show whether the consumer makes calls.
+   * Returns the selected consumer's folder, or throws if its files are not available. The files
+   * show whether the consumer calls an external service, so another folder would not do.
    */
   Path consumersFolder(Environment environment) {
     Path folder = TopicSettings.folder(environment);
@@ -77,8 +77,9 @@ public final class InboxCopy {
   }
 
   /**
-   * Throws unless the consumer is stopped, or all its processes have confirmed a pause. The pause
-   * is locked until the transaction ends. Returns whether the consumer ever ran in this database.
+   * Throws unless the consumer is stopped, or all its processes have confirmed a pause. Locks the
+   * pause's row, so that nobody can resume the consumer during this transaction. Returns whether
+   * the consumer ever ran in this database.
    */
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {

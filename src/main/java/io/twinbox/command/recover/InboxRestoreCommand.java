@@ -96,7 +96,9 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       if (isHeld) {
         inbox.awaitProcesses(consumer);
       }
-      // Ignore --stopped if the outbox was restored too: an old event emitted again looks newer.
+      // Normally, events emitted after the time in --stopped count as new, so their calls are safe
+      // to make. Ignore that option if the outbox was restored from a backup too. An old event may
+      // then be emitted again with a new timestamp, although its call was already made.
       Instant until = outbox.hold() == null ? stopped : null;
       if (other != null && (withOutbox || other.hold() != null)) {
         other.begin(backup, null);
@@ -173,7 +175,10 @@ public final class InboxRestoreCommand implements Callable<Integer> {
             .equals(consumer.name());
   }
 
-  /** Throws or warns if this seems to be the old database, as a restore may create a new server. */
+  /**
+   * Throws or warns if the command seems to be connected to the original database instead of the
+   * restored copy. That is an easy mistake, because restoring a backup may create a new server.
+   */
   private void requireRestored(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters, LostEvents lost) {
     List<String> activity =

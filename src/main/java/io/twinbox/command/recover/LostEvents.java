@@ -20,14 +20,17 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * Copies the events that a consumer lost in a restore from the outbox to its stored messages.
- * Publishing them again would break their order, and deliver them to every other consumer too.
+ * Recovers the events that a consumer lost when its database was restored from a backup. They are
+ * copied from the outbox directly into the consumer's database. Publishing them again would break
+ * their order, and deliver them to every other consumer too.
  */
 final class LostEvents {
 
   /**
-   * A batch of lost events. {@code total} counts the events of all batches, and {@code hasOld} says
-   * whether any batch has an event that was published well before the backup.
+   * A batch of the events that a consumer lacks after its database was restored from a backup.
+   *
+   * @param total the number of events in all batches together
+   * @param hasOld whether any event of any batch was published over a minute before the backup
    */
   record Batch(String events, long size, long total, boolean hasOld) {}
 
@@ -43,8 +46,11 @@ final class LostEvents {
   }
 
   /**
-   * Stores the lost events, from the optional time {@code from} on. If {@code accepts} rejects the
-   * first batch, stores nothing and returns false.
+   * Copies the events that the restored consumer lacks from the outbox into its database.
+   *
+   * @param from the time at which the search for events starts, or null for the default
+   * @param accepts decides from the first batch of events whether to go ahead
+   * @return false if {@code accepts} refused, in which case nothing is stored
    */
   boolean store(
       RestoredDatabase outbox, Databases databases, Instant from, Predicate<Batch> accepts)

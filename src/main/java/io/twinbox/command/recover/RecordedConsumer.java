@@ -12,7 +12,8 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * A consumer's settings as recorded in the database, because a pod lacks other consumers' folders.
+ * The settings that a consumer's processes have recorded in the database. The command {@code
+ * restore} needs them for all consumers, but a pod has only its own consumer's files.
  *
  * @param topic the consumer's topic, or null if uncertain
  * @param keyParts the fields that form the message key, or null if uncertain
@@ -41,7 +42,9 @@ record RecordedConsumer(
   }
 
   /**
-   * Stores the events that this consumer lost in a restore, unless an operator must identify them.
+   * Copies from the outbox the events that this consumer lost when its database was restored.
+   * Copies nothing if it is unclear which events the consumer should have. An operator must then
+   * decide.
    *
    * @param other another database that may have the topic's outbox, or null
    * @return the reason why the events were not stored, or null on success

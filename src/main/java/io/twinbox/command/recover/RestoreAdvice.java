@@ -31,8 +31,9 @@ final class RestoreAdvice {
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
         "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
-            // Look back an extra hour, because created_at is the time when a transaction began.
-            // Repeating a cancellation does no harm.
+            // List cancellations from an hour before the backup. created_at is when a transaction
+            // began, and it may have committed only after the backup. Listing too many is safe,
+            // because repeating a cancellation does no harm.
             .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
   }
 
@@ -56,8 +57,11 @@ final class RestoreAdvice {
   }
 
   /**
-   * Advises call-settle for consumers with calls in doubt. With {@code hasRestored}, it includes
-   * consumers that may still get such calls.
+   * Tells the operator to run {@code call-settle} for each consumer that does not know whether some
+   * of its calls were made.
+   *
+   * @param hasRestored whether a restore has just been done. If so, every consumer that makes calls
+   *     is listed, because its uncertain calls may show up only later
    */
   void settleCalls(RestoredDatabase database, boolean hasRestored) {
     for (Map<String, Object> row :
@@ -101,8 +105,11 @@ final class RestoreAdvice {
   }
 
   /**
-   * Returns a command prefix that selects the consumer, unless that is null. {@code isWithOutbox}
-   * clears the separate inbox URL, for a consumer whose inbox is in the outbox's database.
+   * Returns the beginning of a suggested Twinbox command line.
+   *
+   * @param consumer the value for --consumer, or null to omit that option
+   * @param isWithOutbox whether the consumer's inbox is in the outbox's database. If so, the
+   *     command line clears the variable that points to a separate inbox database
    */
   private static String programFor(Object consumer, boolean isWithOutbox) {
     return Shell.program(variables(isWithOutbox))

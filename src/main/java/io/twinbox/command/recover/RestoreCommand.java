@@ -67,7 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
     RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
-      // Commit the outbox first, so that its events are marked in doubt before a consumer resumes.
+      // List the outbox's database first, so that it is committed first. It marks the events whose
+      // calls may already have been made, and a consumer must not resume before that.
       List<RestoredDatabase> both = outbox == null ? List.of(inbox) : List.of(outbox, inbox);
       RestoredDatabase named = backup == null ? null : side == Side.outbox ? both.get(0) : inbox;
       List<RestoredDatabase> held =
@@ -150,7 +151,12 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Restores every consumer that is on hold. {@code both} lists the outbox's database first. */
+  /**
+   * Recovers the lost events of every consumer that is on hold after a database restore.
+   *
+   * @param held the databases that were restored from a backup
+   * @param both all databases (one or two), with the outbox's database first
+   */
   private void restore(
       List<RestoredDatabase> held, List<RestoredDatabase> both, RestoreAdvice advice)
       throws SQLException, IOException {

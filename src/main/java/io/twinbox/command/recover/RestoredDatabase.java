@@ -20,7 +20,10 @@ final class RestoredDatabase implements AutoCloseable {
   /** When and why the database was put on hold. {@code backup} is null if its time is unknown. */
   record Hold(Instant heldAt, Instant backup, String cause, String why) {}
 
-  /** How long to wait for processes. After 15 seconds without a heartbeat, they start no work. */
+  /**
+   * How long to wait for running processes to notice that the database is on hold. Waiting longer
+   * is unnecessary: a process that has written no heartbeat for 15 seconds starts no new work.
+   */
   private static final Duration MAX_WAIT = Duration.ofSeconds(16);
 
   private final Connection connection;
@@ -31,8 +34,9 @@ final class RestoredDatabase implements AutoCloseable {
   private Instant until;
 
   /**
-   * The end of the time range whose calls are in doubt. It is null if the operator chose the end,
-   * in which case {@link #commit} does not extend the range.
+   * The end of the period in which calls may have been made that the restored database has no
+   * record of. {@link #commit} moves it forward to the time of the commit. It is null if the
+   * operator gave a fixed end with --stopped.
    */
   private Instant doubtUntil;
 
@@ -125,8 +129,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Begins the transaction, records the time between the backup and {@code stopped} as in doubt,
-   * and marks the affected events in the outbox. A null {@code stopped} means now.
+   * Begins the restore transaction. Records that calls may have been made between the backup and
+   * {@code stopped} (null means now), although this database has no record of them. Also marks the
+   * events in the outbox that those calls may belong to.
    */
   void begin(Instant given, Instant stopped) throws SQLException {
     begin();
@@ -164,7 +169,10 @@ final class RestoredDatabase implements AutoCloseable {
     return backup;
   }
 
-  /** Returns the earlier of the backup's time and the oldest stored message's publish time. */
+  /**
+   * Returns the time from which events should be checked after a restore. That is the time of the
+   * backup, or earlier if a message that still waits to be applied was published before it.
+   */
   Instant firstEvent() {
     return jdbc.queryForObject(
         "SELECT least(min(published_at) - interval '1 minute', :backup) FROM transactional_inbox_dead_letter WHERE discarded_at IS NULL",
@@ -191,8 +199,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Commits the restore. The time range of calls in doubt must reach until the commit, whose time
-   * is not known in advance. So the range gets an extra minute, which a second commit removes.
+   * Commits the restore. The restore records a period in which calls may have been made without a
+   * trace in this database. That period must last until the commit, whose exact time is not known
+   * in advance. So the first commit sets its end a minute ahead, and a second commit corrects it.
    */
   void commit() throws SQLException {
     for (Duration margin : List.of(Duration.ofMinutes(1), Duration.ZERO)) {

@@ -25,7 +25,10 @@ public final class SourceRows {
   private final long maxBytesBilled;
   private final Consumer<String> report;
 
-  /** Prepares the query. {@code maxBytesBilled} limits each step, not the whole read. */
+  /**
+   * Prepares the query. A long time range may be read with several BigQuery jobs, and {@code
+   * maxBytesBilled} limits each job, not their total.
+   */
   public SourceRows(
       Environment environment, Path file, long maxBytesBilled, Consumer<String> report) {
     this.runner = new QueryRunner(environment, READ_LESS);

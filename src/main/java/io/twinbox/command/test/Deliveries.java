@@ -79,7 +79,10 @@ final class Deliveries {
     return mistakes;
   }
 
-  /** Whether a rejection contains the expected text, other than in its file:line prefix alone. */
+  /**
+   * Returns whether the handler's error message contains the text that the test expects. A match
+   * that lies entirely within the message's "file:line" prefix does not count.
+   */
   private static boolean containsError(String rejection, String error) {
     int location = rejection.length() - LOCATION.matcher(rejection).replaceFirst("").length();
     return rejection.indexOf(error, location - error.length() + 1) >= 0;
@@ -96,8 +99,8 @@ final class Deliveries {
       String key = handler.key(event);
       if (inbox.contains(key)) {
         duplicates.add(file.at(source, DUPLICATE.formatted(key)));
-        // A duplicate event sends no request. Compare only a `request` on the event itself, because
-        // the test's top-level `request` describes the first event.
+        // A duplicate event sends no HTTP request, so fail if the test expects one for this very
+        // event. Ignore a `request` at the test's top level, which describes the first event.
         if (!source.equals(test) && source.get("request") != null) {
           return !wrongRequests.addAll(compare(request, List.of()));
         }

@@ -37,7 +37,10 @@ public final class GivenRows {
 
   private static final Pattern NOT_FOUND = Pattern.compile("Not found: Table ([^\\s;]+)");
 
-  /** Matches SQL whose result may vary between runs, such as RAND, a JOIN or a selected @since. */
+  /**
+   * Matches SQL that may give the same row a different event key or payload on another run.
+   * Examples are RAND, a JOIN, and a parameter such as {@code @since} in the SELECT list.
+   */
   private static final Pattern NOT_PLAIN =
       Pattern.compile(
           "(?is)\\b(GENERATE_UUID|RAND|CURRENT_\\w+|GROUP|OVER|JOIN|MIN|MAX|LIMIT)\\b|@.*\\b(FROM|WHERE)\\b");
@@ -167,9 +170,13 @@ public final class GivenRows {
     return mismatches;
   }
 
-  /** Whether some test rows yield events before {@code from}, which production would not read. */
+  /**
+   * Returns whether some of a test's events come from rows older than {@code from}, the query's
+   * start time. In production, such rows would never be read.
+   */
   boolean findsEventsBefore(Instant from, Map<String, List<?>> given) {
-    // Give rows without a timestamp a time after `from`, so that they do not count as too early.
+    // If a test row omits its timestamp, use a time after the query's start time (`from`).
+    // Otherwise the row could be reported as too old to be read.
     Instant arrival = from.plus(Duration.ofDays(2));
     Reading all =
         Reading.ofAll(
@@ -204,8 +211,9 @@ public final class GivenRows {
     } catch (LocalLimitException e) {
       note.accept(topicDir + File.separator + e.getMessage() + ", so the query is not checked");
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // An unknown table normally causes only a note. If a schema file is unused too, the table's
-      // name is probably misspelled, so fail.
+      // If the query reads a table that has no schema file, just note that it cannot be checked.
+      // But fail if there is also a schema file that the query does not use, because the table's
+      // name is then probably misspelled.
       if (!NOT_FOUND.matcher(e.getMessage()).find() || unknown.isEmpty() || !unused.isEmpty()) {
         throw new IllegalArgumentException(topicDir + File.separator + e.getMessage(), e);
       }
@@ -218,7 +226,8 @@ public final class GivenRows {
   private List<Map<String, Object>> run(
       QueryRunner runner, QueryJobConfiguration.Builder rows, EditedSql edited) {
     QueryJob job = query.dryRun(runner, rows, edited::relocate);
-    // Reject real tables here too, because the byte limit does not apply in a slot reservation.
+    // A test must not read real BigQuery tables. The job's limit on billed bytes normally prevents
+    // that, but BigQuery ignores the limit in projects with reserved slots. So check here too.
     List<TableId> real = job.plan().getReferencedTables();
     if (real != null && !real.isEmpty()) {
       throw new IllegalArgumentException(

@@ -131,7 +131,10 @@ final class GivenTables {
     return dated;
   }
 
-  /** Returns a subquery for a table's test rows, or null without any. Binds the rows to the job. */
+  /**
+   * Returns a subquery that replaces a table with the test's rows, or null if the test does not
+   * define that table. The rows are added to the BigQuery job as query parameters.
+   */
   String subquery(
       TableName table,
       boolean withPseudoColumns,
@@ -172,7 +175,10 @@ final class GivenTables {
     return columns.toString();
   }
 
-  /** Whether @since or @until filters on the column, so that a row needs a value to be found. */
+  /**
+   * Returns whether the query compares this column with {@code @since} or {@code @until}. If so, a
+   * test row needs a value in the column, or the query would filter the row out.
+   */
   private boolean isFiltered(String column) {
     return timeFilter.matches("(?is).*\\b%s\\b.*".formatted(Pattern.quote(column)));
   }
@@ -193,7 +199,8 @@ final class GivenTables {
     if (type.equals("RANGE")) {
       type = "RANGE<%s>".formatted(column.path("rangeElementType").path("type").asText("DATE"));
     } else if (type.equals("GEOGRAPHY") && !usesGeography) {
-      // Use STRING: the local BigQuery cannot build a GEOGRAPHY, and both give the same JSON.
+      // The local BigQuery cannot create GEOGRAPHY values, so treat the column as a STRING. Both
+      // types look the same in a JSON payload.
       type = "STRING";
     }
     String mode = column.path("mode").asText();

@@ -129,10 +129,11 @@ final class HandlerRunner implements AutoCloseable {
   }
 
   /**
-   * Runs call.camel.yaml for a test that has no {@code request}. If the route sends a request, the
-   * test's response is returned in place of the route's result.
+   * Runs call.camel.yaml for a test that does not check the HTTP requests, and returns the response
+   * for the handler. That is the test's response if it defines one and the route sends a request.
+   * Otherwise it is the route's own result.
    *
-   * @param response the test's response, or null to let the stub respond with an empty JSON object
+   * @param response the test's response, or null to answer requests with an empty JSON object
    */
   String responseIfRequested(Map<String, Object> event, String response) {
     List<TestedCall.Request> requests = new ArrayList<>();
@@ -147,7 +148,8 @@ final class HandlerRunner implements AutoCloseable {
       if (requests.isEmpty()) {
         throw e;
       }
-      // Ignore a failure after a request: the test may just not define every response of the route.
+      // The route failed after it had sent a request. Ignore that, because the route may need
+      // several different responses, and this test defines at most one.
       return Objects.toString(response, "{}");
     }
   }

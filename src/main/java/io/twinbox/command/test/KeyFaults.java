@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds the event keys of a test that lose or repeat events in production: a key with two payloads,
- * and a key that changes while its row does not.
+ * Checks during a test whether the query's event keys would lose or repeat events in production. An
+ * event is lost if two different payloads get the same key. An event is repeated if an unchanged
+ * row gets a new key.
  */
 final class KeyFaults {
 
@@ -39,7 +40,10 @@ final class KeyFaults {
       "reading the same rows again%s gives the event_key %s another payload, which would not be emitted. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
           + " Compute a sum from all of its rows, not only those after @since";
 
-  /** A clock shift of about a day that also changes the hour, minute, second and fraction. */
+  /**
+   * How far the clock is advanced to find event keys that depend on the current time. It changes
+   * every part of the time, from the day down to the microsecond.
+   */
   private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
 
   private static final int MAX_EXAMPLES = 3;
@@ -49,8 +53,9 @@ final class KeyFaults {
   private final TestFile file;
 
   /**
-   * The payloads that the query has returned so far for each event key. A key with several payloads
-   * is not reported from here, because the outbox reports it.
+   * The payloads that the query has returned so far for each event key. Repeats of the query are
+   * compared with them. A key with several payloads needs no check here, because that is detected
+   * when the events are written to the outbox.
    */
   private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
@@ -63,7 +68,7 @@ final class KeyFaults {
     this.file = file;
   }
 
-  /** Returns a few examples of each kind of fault. */
+  /** Returns error messages about unstable event keys and payloads, only a few for each problem. */
   List<String> all() {
     return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
@@ -78,7 +83,10 @@ final class KeyFaults {
     }
   }
 
-  /** Reruns the query from the newest watermark, as a later run of produce would. */
+  /**
+   * Reruns the query as the next run of {@code produce} would, to check that its event keys and
+   * payloads are stable. The rerun starts from the newest watermark in {@code rows}.
+   */
   void readNewestAgain(
       Object part, List<Map<String, Object>> rows, GivenRows query, Reading first) {
     Instant newest =
@@ -115,8 +123,9 @@ final class KeyFaults {
     if (!query.usesClock() || faults.containsKey(NEW_KEY)) {
       return;
     }
-    // Time alone may bring new events, such as those of a month that has ended. So a new key is
-    // only a fault if it replaces another one: within the minute, or with the same payload.
+    // A query may rightly find new events at a later time, for example once a month has ended. So
+    // report a new event key only if it seems to replace an old key that has disappeared. That is
+    // assumed if the clock is still in the same minute, or if both keys have the same payload.
     Instant now = next.now() == null ? Instant.now() : next.now();
     Instant endOfMinute = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).minusNanos(1000);
     for (Instant time : List.of(endOfMinute, now.plus(NEXT_DAY))) {

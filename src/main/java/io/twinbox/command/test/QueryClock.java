@@ -10,7 +10,10 @@ final class QueryClock {
 
   static final String PARAMETER = "_at";
 
-  /** Matches CURRENT_DATE and the like. Group 1 is set for an alias, a field or a parameter. */
+  /**
+   * Matches CURRENT_DATE and similar functions. Group 1 is set if the word is not a function call,
+   * but the name of an alias, a field or a parameter.
+   */
   private static final Pattern CALL =
       Pattern.compile(
           "(?i)(?:(\\bAS\\s+|[@`]|\\.\\s*)|\\b(?:SAFE\\s*\\.\\s*)?)"
@@ -18,7 +21,10 @@ final class QueryClock {
 
   private QueryClock() {}
 
-  /** Replaces CURRENT_* calls with the parameter. All other SQL keeps its line and column. */
+  /**
+   * Replaces CURRENT_DATE and similar functions with the query parameter that holds the test's
+   * time. The rest of the SQL stays at the same line and column.
+   */
   static String set(String sql) {
     SqlText text = new SqlText(sql, SqlText.Dialect.BIGQUERY);
     StringBuilder result = new StringBuilder();

@@ -56,7 +56,10 @@ public final class RealEvent {
         + new Dump(YAML).dumpToString(List.of(test)).indent(-2);
   }
 
-  /** Parses JSON, so that it is written as YAML. Other text and binary data keep their form. */
+  /**
+   * Converts JSON to maps and lists, so that the generated test shows it as YAML. Other text and
+   * binary data are not converted.
+   */
   private static Object readable(Object value) {
     if (value instanceof byte[] bytes) {
       if (!Utf8.isWellFormed(bytes)) {

@@ -53,7 +53,10 @@ public final class Rehearsal {
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
 
-  /** How the handlers differ on an event. {@code isFixed} means that only the old one fails. */
+  /**
+   * The differences between the results of the deployed and the edited handler for one event.
+   * {@code isFixed} means that only the deployed handler rejects the event.
+   */
   private record Differences(List<String> lines, boolean isFixed) {
     static final Differences NONE = new Differences(List.of(), false);
   }
@@ -87,8 +90,8 @@ public final class Rehearsal {
       int fixed = 0;
       for (Map<String, Object> event : events) {
         Differences differences = rehearsal.compare(event);
-        // Print only a few of the events that only the old handler rejects, because every row that
-        // they write shows up as a difference.
+        // If the deployed handler rejects an event, every row that the edited handler writes for it
+        // is a difference. That would flood the output, so print only a few such events.
         if (!differences.isFixed || ++fixed <= MAX_EXAMPLES) {
           differences.lines.forEach(line -> out.accept(event.get("id") + ": " + line));
         }
@@ -191,8 +194,8 @@ public final class Rehearsal {
           "has the message key %s instead of %s, so it could be applied again"
               .formatted(after.key, before.key));
     }
-    // A changed message key must always be printed. So do not mark the event as fixed, because only
-    // a few fixed events are printed.
+    // An event counts as fixed if only the deployed handler rejects it. Just a few fixed events are
+    // printed, so exclude an event whose message key has changed: the user must always see that.
     boolean isFixed = before.rejection != null && differences.isEmpty();
     if (before.rejection != null) {
       differences.add("is no longer rejected: " + before.rejection);
@@ -203,8 +206,8 @@ public final class Rehearsal {
     for (String table : Sets.union(before.tables.keySet(), after.tables.keySet())) {
       List<Map<String, String>> rows = before.tables.getOrDefault(table, List.of());
       List<Map<String, String>> found = after.tables.getOrDefault(table, List.of());
-      // Rows.compare checks only the columns of the old handler's rows, so add the edited handler's
-      // new columns to those rows.
+      // Rows.compare would overlook a column that only the edited handler writes. So add each such
+      // column to the deployed handler's rows, with the value null.
       found.forEach(row -> rows.forEach(r -> row.keySet().forEach(c -> r.putIfAbsent(c, null))));
       differences.addAll(
           Rows.compare(

@@ -24,8 +24,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares table rows as maps from column to text, in which different values never look the same.
- * Each field of a JSON column becomes a column of its own, such as {@code payload.total}.
+ * Compares table rows. Each row is a map from column name to text. Strings are quoted where needed,
+ * so that the string "12" differs from the number 12. Each field of a JSON column becomes a column
+ * of its own, such as {@code payload.total}.
  */
 final class Rows {
 
@@ -66,7 +67,10 @@ final class Rows {
     return flatten(row, untyped);
   }
 
-  /** Flattens nested JSON to a map. In {@code untyped} columns, such as headers, 1 equals "1". */
+  /**
+   * Flattens nested JSON to a map with keys such as {@code payload.total}. In the columns that
+   * {@code untyped} names, the number 1 and the string "1" become the same text.
+   */
   static Map<String, String> flatten(JsonNode columns, String... untyped) {
     Map<String, String> row = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> column : columns.properties()) {

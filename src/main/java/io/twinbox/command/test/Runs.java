@@ -75,7 +75,8 @@ final class Runs {
     set("properties:twinbox.produce.until", "");
     set("properties:twinbox.produce.step", "");
     set("properties:topic.name", topic);
-    // Use a separate source name, so that real runs of produce do not wait for the test's lock.
+    // `produce` locks the source that it runs for. Give the test its own source name, so that it
+    // cannot block a real run.
     set("properties:twinbox.source", "twinbox-test");
     set("variable.bytesBilled", 0L);
     set("variable.run[run_id]", null);
@@ -159,8 +160,9 @@ final class Runs {
       set(name, column(rows, name).toArray(String[]::new));
     }
     database.jdbc.update(QUEUE, parameters);
-    // produce's SQL turns off the outbox's validation until its transaction ends. A test has only
-    // one transaction, so turn validation back on for the events that the handler emits.
+    // The SQL of `produce` has turned off the validation of new outbox events for the rest of the
+    // transaction. In a test, the handler runs in that same transaction. Turn validation back on,
+    // so that the handler's events are checked.
     database.execute("SET LOCAL twinbox.checked = ''");
     List<String> rejects = database.strings(REJECTS, Map.of());
     if (!rejects.isEmpty()) {
@@ -190,7 +192,10 @@ final class Runs {
     parameters.put(parameter.replaceAll("\\W", "_"), value);
   }
 
-  /** Returns a statement of produce, with Spring's parameters instead of Camel's. */
+  /**
+   * Reads an SQL file of {@code produce}, and converts its parameters from Camel's syntax to
+   * Spring's.
+   */
   private static String statement(String name) {
     return CAMEL_PARAMETER
         .matcher(SqlResources.read("sql/produce/" + name + ".sql"))

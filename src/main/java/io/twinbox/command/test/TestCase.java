@@ -53,7 +53,10 @@ final class TestCase {
   private final List<String> warnings = new ArrayList<>();
   private final List<Finding> notes = new ArrayList<>();
 
-  /** Whether rows that produce rejects are allowed, since tests for 0.6.0 may omit key columns. */
+  /**
+   * Whether the test can pass although its query returns a row that cannot become an event. Tests
+   * written for Twinbox 0.6.0 need this, because their sample rows may omit key columns.
+   */
   private final boolean toleratesRejectedRows;
 
   /** The simulated runs of produce, or null if the test has no {@code runs}. */
@@ -129,7 +132,8 @@ final class TestCase {
       return Runs.parseTime(
           TopicSettings.read(folder, Map.of()).getRequiredProperty("twinbox.produce.from"));
     } catch (DateTimeParseException | IllegalArgumentException e) {
-      // twinbox.produce.from may use a variable that only production sets, so assume no start time.
+      // The start time may come from an environment variable that is set only in production. If it
+      // cannot be read, let the test's query start in 1970.
       return Instant.EPOCH;
     }
   }

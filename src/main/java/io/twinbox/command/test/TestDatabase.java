@@ -11,7 +11,10 @@ public interface TestDatabase extends AutoCloseable {
 
   DataSource dataSource();
 
-  /** Makes the folder's tables visible in a transaction that is never committed. */
+  /**
+   * Makes the tables that the tests need available on this connection. Its transaction is never
+   * committed.
+   */
   void prepare(Connection session);
 
   /**

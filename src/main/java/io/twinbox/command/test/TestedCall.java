@@ -38,7 +38,10 @@ final class TestedCall {
 
   record Request(ClassicHttpRequest head, String body) {
 
-    /** Returns the request in the test file's format, with the named headers and form fields. */
+    /**
+     * Returns the HTTP request as a map, for comparison with the request that a test expects. The
+     * arguments name the headers and form fields that the test checks.
+     */
     Map<String, Object> parts(Set<String> headers, Set<String> fields) {
       Map<String, String> values = new HashMap<>();
       for (String name : headers) {
@@ -75,8 +78,8 @@ final class TestedCall {
   private Response response;
 
   /**
-   * Installs the stub of the external service. A setting from outside topic.properties may be a
-   * secret, so requests contain the setting's name instead of its value.
+   * Replaces the external service with a stub. Settings that are not in topic.properties may be
+   * secrets. So the stub receives the name of such a setting in place of its value.
    */
   TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
     this.camel = camel;

@@ -17,15 +17,19 @@ final class AdaptiveRateLimit {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** A call may start this late without lowering the rate, because threads wake up late. */
+  /**
+   * Threads often wake up a little late. If a call starts at most this late, the next call keeps
+   * its planned time, so that the delays do not lower the rate.
+   */
   private static final Duration SLACK = Duration.ofMillis(20);
 
   /**
-   * After a slowdown, the rate doubles in this time, and is 16 times as high in twice this time.
+   * How fast the rate limit rises again after it was lowered. The rise accelerates: the limit is
+   * twice as high after one such period, and 16 times as high after two.
    */
   private static final double RECOVERY_MILLIS = 4_000;
 
-  /** When the calls of the last second began, without those that got a 429. */
+  /** The start times of the calls in the last second, except for calls that got HTTP status 429. */
   private final Deque<Instant> accepted = new ArrayDeque<>();
 
   /** A bit for each of the last 32 responses, which is set for a 429. */

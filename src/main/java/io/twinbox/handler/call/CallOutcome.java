@@ -10,7 +10,10 @@ public final class CallOutcome {
   static final String SETTLE =
       "Look at the service, then run call-answer or call-never-made. The latter is only safe if the service has acted on no request of the call";
 
-  /** The start time that identifies this attempt's call, or null if no call was needed. */
+  /**
+   * When this attempt to call the external service began, or null if no call was needed. The time
+   * also identifies the attempt in the database.
+   */
   public Timestamp began;
 
   /** The response that the handler receives, or null if there is none. */
@@ -26,15 +29,18 @@ public final class CallOutcome {
   public boolean partlyDone;
 
   /**
-   * Discards the saved lookup results of a call that has sent no write request. It runs in the
-   * transaction that stores the message, if the attempt fails after its call.
+   * Deletes the saved results of the call's SQL lookups, so that a retry reads current data. It
+   * does so only if the call has sent no write request to the external service. If the message
+   * fails after its call, this runs in the transaction that stores the message.
    */
   public Runnable releaseRows = () -> {};
 
   /**
-   * Uses the record of a call that was begun before {@code call.camel.yaml} was removed.
+   * Handles a message whose call began before the user removed {@code call.camel.yaml}. A saved
+   * response is still passed to the handler. Throws if there is none, but the call may have been
+   * made.
    *
-   * @param storedResponse the stored response, or null
+   * @param storedResponse the saved response, or null
    * @param isOpen whether the external service may have acted on a request
    */
   public void ofRemovedRoute(String storedResponse, boolean isOpen) {

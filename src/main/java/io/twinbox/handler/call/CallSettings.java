@@ -28,13 +28,22 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** Finds the settings that a call reads. Any of them may select the service or the account. */
+/**
+ * Finds the settings that a consumer's call reads. A change to any of them could send a repeated
+ * request to a different external service or account.
+ */
 public final class CallSettings {
 
-  /** A setting that a call reads: from the process with env or sys, or else through Spring. */
+  /**
+   * A setting that a call reads. {@code isOfProcess} means that the call reads it directly from an
+   * environment variable or a system property, bypassing Spring.
+   */
   public record Use(String name, boolean isOfProcess) {}
 
-  /** Matches a reference to a setting. Group 2 is set if an expression completes the name. */
+  /**
+   * Matches a reference to a setting. Group 2 is set if the rest of the setting's name is computed,
+   * as in <code>{{token.{{region}}}}</code>.
+   */
   private static final Pattern USE =
       Pattern.compile(
           "(?:"

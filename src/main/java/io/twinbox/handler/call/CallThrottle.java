@@ -64,14 +64,18 @@ public final class CallThrottle {
   }
 
   /**
-   * Whether the newest message should probe an unavailable host. Every second probe uses the
-   * newest, because the oldest messages may keep failing after the host has recovered.
+   * Whether the newest waiting message should be the next to test if an unavailable host is back.
+   * The newest and the oldest message take turns, because the oldest may keep failing even after
+   * the host has recovered.
    */
   public synchronized boolean newestIsNext() {
     return isUnavailable() && probesWithNewest;
   }
 
-  /** Whether the next permit goes to a stored message. They alternate with those from Pub/Sub. */
+  /**
+   * Whether the next permit goes to a stored message. Stored messages and new messages from Pub/Sub
+   * take turns.
+   */
   public synchronized boolean storedAreNext() {
     return storedAreNext;
   }
@@ -100,7 +104,10 @@ public final class CallThrottle {
     return new Permit(stored);
   }
 
-  /** Lets one message make its call. In a consumer with calls, it must be released, used or not. */
+  /**
+   * The permission for one message to call the external service. If the consumer makes calls,
+   * {@link #release} must be called on every permit, even an unused one.
+   */
   public final class Permit implements RequestSequence.Throttle {
     private final boolean stored;
     private HostThrottle host = onlyHost;
@@ -121,8 +128,9 @@ public final class CallThrottle {
     }
 
     /**
-     * Waits until requests-per-second allows another request. A call's first request never waits,
-     * and its later requests have priority over messages that have no permit yet.
+     * Waits until twinbox.consume.requests-per-second allows the call's next HTTP request. The
+     * first request never waits, because the permit has reserved its time slot. Later requests have
+     * priority over calls that have not started.
      */
     @Override
     public void awaitSlot() {
@@ -140,7 +148,8 @@ public final class CallThrottle {
       synchronized (CallThrottle.this) {
         if (hasSeveralHosts && !name.equals(hostName)) {
           Instant now = clock.instant();
-          // The previous request's host is available, because an outage would have ended the call.
+          // The call is moving on to another host. Record the previous host as available: if it
+          // were down, the call would have failed before this request.
           host.responded(now);
           host = hosts.computeIfAbsent(name, unknown -> new HostThrottle());
           Duration wait = Duration.between(now, host.nextCall(now));
@@ -188,15 +197,16 @@ public final class CallThrottle {
           return Retry.NEVER;
         }
         losses.refund();
-        // Treat 403 as only a possible outage: a revoked API key causes it for every call, but a
-        // single forbidden payment may cause it too.
+        // HTTP 403 is ambiguous. It can affect every call (a revoked API key) or just this message
+        // (a forbidden payment). So treat it as a possible outage, which is handled below.
         if (!failure.isOutage() && failure.status() != HttpStatus.SC_FORBIDDEN) {
           host.responded(now);
           return Retry.COUNTED;
         }
         probesWithNewest ^= !stored;
-        // Count a message's first 429 against the host even on a retry, because retries alone can
-        // exceed the host's rate limit.
+        // A message that keeps failing while others succeed does not normally slow down calls to
+        // the host. Its first HTTP 429 is an exception, because retries alone can exceed the host's
+        // rate limit.
         if ((failure.isRateLimit() && limitedBefore.add(message.key()))
             || !host.failsAlone(message)) {
           host.noteRetryAfter(hostName, message, failure, now);
@@ -207,8 +217,9 @@ public final class CallThrottle {
     }
 
     /**
-     * Makes the permit available to the next message, unless its call has recorded an outcome for
-     * the host. A time slot that a request has used is not returned.
+     * Gives the permit back, so that another message can call instead. Does nothing if the call has
+     * already been counted as a success or failure of the host. A request that was sent still
+     * counts towards the limit on requests per second.
      */
     public void release() {
       synchronized (CallThrottle.this) {
@@ -219,7 +230,8 @@ public final class CallThrottle {
         if (!hasUsedSlot) {
           slots.cancelReservation(clock.instant());
         }
-        // An unused permit does not count in the alternation of fresh and stored messages.
+        // Stored messages and messages from Pub/Sub take turns to get a permit. This permit was not
+        // used, so the same kind of message goes next.
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());
         losses.refund();

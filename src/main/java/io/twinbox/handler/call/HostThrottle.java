@@ -34,7 +34,11 @@ final class HostThrottle {
   /** The keys of messages that have failed since the last success. */
   private final Set<String> failing = new HashSet<>();
 
-  /** The end of each Retry-After since the last success, by ordering key or else by message key. */
+  /**
+   * The times until which the host has asked messages to wait (Retry-After) since the last
+   * successful call. The map's key is the message's ordering key, or its message key if it has
+   * none.
+   */
   private final Map<String, Instant> askedToWait = new HashMap<>();
 
   private Instant lastSuccess = Instant.MIN;
@@ -84,7 +88,10 @@ final class HostThrottle {
     }
   }
 
-  /** One Retry-After may concern a single customer, so only several of them pause the host. */
+  /**
+   * Records a response's Retry-After header. All calls to the host are paused only if several
+   * unrelated messages get this header, because a single one may concern just one customer.
+   */
   void noteRetryAfter(String host, MessageInfo message, CallException failure, Instant now) {
     if (!failure.isRateLimit() && failure.status() != HttpStatus.SC_SERVICE_UNAVAILABLE) {
       return;

@@ -97,7 +97,10 @@ public class IdempotentCaller {
     return hasRoute;
   }
 
-  /** The facts about the call that a restore needs. They are null if the consumer has no call. */
+  /**
+   * Describes the consumer's call to an external service. After a database restore, this helps to
+   * decide which calls are safe to repeat. All fields are null if the consumer makes no calls.
+   */
   public record Description(
       Long repeatSeconds, String routeVersion, String filesVersion, String keySuffix) {}
 
@@ -112,7 +115,10 @@ public class IdempotentCaller {
     return throttle;
   }
 
-  /** Records that an event was republished, so its call may have been made since the given time. */
+  /**
+   * Records that a republished event's call may already have been made, at {@code since} or later.
+   * A database restore may have erased the original record of that call.
+   */
   public void republished(String key, String since) {
     openCalls.republished(key, since);
   }
@@ -136,7 +142,8 @@ public class IdempotentCaller {
             : openCalls.begin(message, version, settings.hash());
     if (recorded != null) {
       outcome.began = recorded.began();
-      // Prefer the response in the table of calls, because an operator may have corrected it.
+      // The response may be saved both with the stored message and in the table of calls. Prefer
+      // the table of calls, because an operator may have corrected the response there.
       outcome.response = recorded.response() == null ? outcome.response : recorded.response();
     }
     if (recorded == null || outcome.response != null) {
@@ -181,7 +188,8 @@ public class IdempotentCaller {
     if (recorded.maybeBusy()) {
       return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
     }
-    // Keep the original error after a replay, so that the message stays in its group of failures.
+    // If an operator replays the message, fail with the same error text as before. Dead letters are
+    // grouped by their error, so a new text would move this one to another group.
     return new RetryException(
         Retry.NEVER,
         recorded.finalError() != null
@@ -191,7 +199,11 @@ public class IdempotentCaller {
                 recorded.partlyDone()));
   }
 
-  /** Gives partly made calls a different prefix, because errors are grouped by their beginning. */
+  /**
+   * Returns the error text for a call that an operator has to resolve. If one of the call's
+   * requests has succeeded, the text says so first. Failures are grouped by how their text begins,
+   * so such calls are listed separately.
+   */
   private static String leftToOperator(String error, boolean partlyDone) {
     return partlyDone
         ? "An earlier request has succeeded, so the call is never repeated. %s. %s"
@@ -229,7 +241,9 @@ public class IdempotentCaller {
       }
       RuntimeException local = call.localFailure();
       if (local instanceof RetryException || local != null && SqlState.isTransient(local)) {
-        // Rethrow a temporary local failure, so it counts against neither service nor message.
+        // The failure is temporary and on Twinbox's side, such as a lost database connection.
+        // Rethrow it, so that it neither counts as an outage of the service nor uses up one of the
+        // message's attempts.
         throw local;
       }
       Retry retry = permit.failed(message, e);

@@ -12,8 +12,9 @@ import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
 /**
- * Finds the fixed suffix that a route appends to the idempotency key. With it, {@code call-settle}
- * can match a row of the external service's export to a whole call.
+ * Finds the fixed suffix, such as "-charge", that a route appends to the idempotency key. The
+ * command {@code call-settle} needs it to recognise calls in a CSV export from the external
+ * service, where the keys include the suffix.
  */
 final class KeySuffix {
 
@@ -35,7 +36,8 @@ final class KeySuffix {
       return null;
     }
     if (keys.isEmpty()) {
-      // The key has no suffix, unless the route builds one elsewhere, such as in the body.
+      // No step sets the idempotency key header, so there is normally no suffix. But if an
+      // expression mentions the key, for example in the body, the suffix is unknown.
       return Steps.of(routes).stream()
               .flatMap(step -> Steps.expressions(step).stream())
               .map(Steps::text)

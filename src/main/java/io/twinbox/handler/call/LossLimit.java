@@ -36,7 +36,10 @@ final class LossLimit {
     }
   }
 
-  /** Returns the credit of a call that has certainly changed nothing at the external service. */
+  /**
+   * Gives back the credit that a call spent when it began. Use this only if the call has certainly
+   * changed nothing at the external service.
+   */
   void refund() {
     credit = Math.min(credit + 1, MAX_CREDIT);
   }

@@ -142,8 +142,8 @@ class OpenCalls {
         try {
           jdbc.sql(partlyDone).params(call).update();
         } catch (DataAccessException ignored) {
-          // Continue, so that the call is not left half made. If the call fails later, end.sql
-          // records that a request has succeeded.
+          // Failing here would abort the call between two of its requests, so ignore the error. If
+          // the call fails later, end.sql still records that a request has succeeded.
         }
       }
     };

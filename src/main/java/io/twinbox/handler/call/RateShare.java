@@ -41,7 +41,8 @@ class RateShare {
     try {
       divide();
     } catch (DataAccessException ignored) {
-      // Keep the old share during a database outage. The routes log it, and no call can begin.
+      // The database is unavailable, so keep this pod's current share of the request rate. No call
+      // can begin without the database anyway, and the routes already log the outage.
     }
   }
 

@@ -12,10 +12,16 @@ import java.util.List;
  */
 final class RequestSlots {
 
-  /** Slots are this much longer than needed, so that network jitter does not break the limit. */
+  /**
+   * The time between requests is multiplied by this factor, so that they stay within the rate limit
+   * even if network jitter makes them arrive closer together.
+   */
   private static final double MARGIN = 1.15;
 
-  /** How long a missed or released time slot can still be used. */
+  /**
+   * How long a request may still use a time slot that has just passed, or that another message has
+   * given back.
+   */
   private static final Duration SLACK = Duration.ofMillis(60);
 
   private long periodNanos;

@@ -31,8 +31,12 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
   /**
-   * Hashes a route twice if its idempotency key is derived from the body. Version 0.6.0 escapes
-   * some bodies differently, so neither version may repeat a call that the other has begun.
+   * Computes the fingerprint of a consumer's call. A call is repeated only by a route with the same
+   * fingerprint.
+   *
+   * <p>Twinbox 0.6.0 escapes some request bodies differently, so an idempotency key that is derived
+   * from the body may differ too. For such routes, the hash is hashed again to make it differ from
+   * that of 0.6.0. Then neither version repeats a call that the other has begun.
    */
   static RouteVersion of(ConsumerFolder folder) {
     RouteVersion version = of(folder.callRoutes(), folder.callFiles());
@@ -83,7 +87,8 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
   private static Object steps(Object node) {
     if (node instanceof Map<?, ?> mapping) {
       Map<String, Object> options = new TreeMap<>();
-      // Keep id, description and note inside `parameters`, where they are part of the URL's query.
+      // The YAML keys id, description and note only document a step, so they are not hashed. Inside
+      // `parameters` they are kept, because there they become part of the request's URL.
       mapping.forEach(
           (name, value) ->
               options.put(String.valueOf(name), "parameters".equals(name) ? value : steps(value)));

@@ -61,7 +61,10 @@ public class SettingsVersion {
     return known == null ? record() : known;
   }
 
-  /** Stores the hash and returns it. The salt is read again, because a restore may change it. */
+  /**
+   * Saves the hash of the call's settings in the database, and returns it. The salt is read from
+   * the database each time, because a restore may have changed it.
+   */
   public synchronized String record() {
     if (values != null) {
       String stored = jdbc.sql(READ_SALT).param(consumer).query(String.class).single();

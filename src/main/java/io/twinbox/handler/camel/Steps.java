@@ -38,7 +38,8 @@ public final class Steps {
     try {
       return name(camel.resolvePropertyPlaceholders(uri));
     } catch (IllegalArgumentException e) {
-      // Leave a missing setting unresolved, because validating the step reports the setting.
+      // The URI uses a setting that is missing. Keep the placeholder: the mistake is reported when
+      // the step is validated.
       return name(uri);
     }
   }

@@ -28,7 +28,8 @@ public final class StrictDecoding {
     try {
       return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      // Do not attach the cause, because error reports would show its message and hide the advice.
+      // Do not attach `e` as the cause. Error reports would show its message instead of this one,
+      // which tells the user what to do.
       throw new IllegalArgumentException(
           "%s is not valid %s. Name its encoding in `convertBodyTo`, as in `charset: ISO-8859-1`"
               .formatted(what, charset));

@@ -7,8 +7,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The SQL expression around a parameter, whose result is stored, compared or passed to a function.
- * An example is {@code reserved + coalesce(:#quantity, 0)}.
+ * The whole SQL expression that contains a parameter. For example, in {@code SET reserved =
+ * reserved + :#quantity}, it is everything after the equals sign. The statement stores the
+ * expression's result, compares it, or passes it to a function.
  */
 record Operand(int start, int end, Use use) {
 

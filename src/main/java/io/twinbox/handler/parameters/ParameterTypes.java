@@ -32,20 +32,25 @@ import org.postgresql.util.ServerErrorMessage;
  */
 public final class ParameterTypes {
 
-  /** The type name for a parameter without a fixed SQL type: its value's own type is used. */
+  /** Marks a parameter that has no fixed SQL type. The type of the bound value is used instead. */
   static final String ANY = "";
 
   /** The types to try, in order, for a parameter whose type PostgreSQL cannot infer. */
   private static final List<String> CANDIDATES =
       List.of("numeric", "int4", "text", "bool", "jsonb", "bytea", "uuid", "timestamptz", "_text");
 
-  /** The types whose guess may be wrong (a timestamp may be a date), so the SQL needs a CAST. */
+  /**
+   * The parameter types that Twinbox cannot guess safely: what looks like a timestamp may be a
+   * date. The user must CAST such a parameter. Each value is the type's name to suggest for the
+   * CAST.
+   */
   private static final Map<String, String> GUESSES =
       Map.of("timestamptz", "timestamptz", "_text", "text[]");
 
   /**
-   * The type used to find out which column type a parameter is stored in. An inet can be added to
-   * an integer but not converted to a number, so storing it fails with an error naming that type.
+   * A deliberately wrong parameter type, for finding out the type of the column that receives the
+   * parameter. PostgreSQL can add an inet to an integer, so it accepts {@code stock + :#n}. But it
+   * cannot store the result as a number, and its error message names the column's type.
    */
   static final String PROBE_TYPE = "inet";
 
@@ -65,7 +70,13 @@ public final class ParameterTypes {
   /** Finds parameters of to_json and to_jsonb, whose type errors do not identify the parameter. */
   private static final Pattern TO_JSON = Pattern.compile("(?is).*\\bto_jsonb?\\s*\\(\\s*");
 
-  /** PostgreSQL's result for a statement parsed with the declared types: all types, or an error. */
+  /**
+   * The result of asking PostgreSQL to parse a statement.
+   *
+   * @param declared the parameter types that Twinbox specified, by parameter index
+   * @param types the type of every parameter, if parsing succeeded
+   * @param error PostgreSQL's error, if parsing failed
+   */
   private record Description(
       Map<Integer, String> declared, List<String> types, ServerErrorMessage error) {}
 
@@ -114,8 +125,8 @@ public final class ParameterTypes {
   }
 
   /**
-   * Returns the error from parsing the SQL without guessing parameter types, or null. This check
-   * suits statements whose values are bound by other code, such as repairs.
+   * Returns the error that PostgreSQL reports if Twinbox guesses no parameter types, or null. Use
+   * this to check statements that also run without such guesses, such as an operator's repairs.
    */
   public ServerErrorMessage untypedError() {
     return untypedError == null || UNDETERMINED.equals(untypedError.getSQLState())
@@ -158,7 +169,10 @@ public final class ParameterTypes {
     return alternative(database, i, type).error() == null;
   }
 
-  /** Returns the parameters that become numeric if parameter i does, as in {@code :#a >= :#b}. */
+  /**
+   * Returns the other parameters whose inferred type changes if parameter i is declared numeric.
+   * For example, in {@code :#a >= :#b}, declaring a as numeric makes b numeric too.
+   */
   List<Integer> linkedParameters(Connection database, int i) throws SQLException {
     List<String> types = alternative(database, i, "numeric").types();
     return linkedParameters.computeIfAbsent(
@@ -196,7 +210,8 @@ public final class ParameterTypes {
   }
 
   private boolean isAboutTarget(ServerErrorMessage error) {
-    // In `stock = stock - e.sold`, PostgreSQL's operator error also reveals the column's type.
+    // An inet cannot be subtracted from a number, so `stock = stock - e.sold` fails with "operator
+    // does not exist: integer - inet". That error names the column's type too.
     boolean subtracted =
         error.getMessage().endsWith(" - " + PROBE_TYPE)
             && !LITERAL_MINUS.matcher(statement.code()).find();
@@ -227,8 +242,9 @@ public final class ParameterTypes {
     if (known == null) {
       known = describe(database, jdbc, with(description.declared(), i, type));
       if (type(i).equals("text") && !type.equals(PROBE_TYPE) && use(i) != Use.COMPARED) {
-        // The parameter may be a subquery's column that is compared with a second parameter, so try
-        // giving the other parameters the same type.
+        // The new type may fail only because another parameter is still text. This happens if a
+        // subquery returns this parameter, and the outer query compares it with the other one. So
+        // try the new type for the other parameters too.
         known = complete(database, known, List.of(type), new HashSet<>());
       }
       alternatives.get(i).put(type, known);
@@ -237,10 +253,11 @@ public final class ParameterTypes {
   }
 
   /**
-   * Searches for types for the parameters that PostgreSQL cannot infer. PostgreSQL reports one
-   * error at a time, so a candidate type counts as progress if it leads to a different type error.
+   * Finds types by trial and error for the parameters that PostgreSQL cannot infer. PostgreSQL
+   * reports only one error at a time. If a candidate type changes the error, the search keeps that
+   * type and goes on to the new error.
    *
-   * @return a description without an error, or {@code given} if no combination of types works
+   * @return the first successful parse result, or {@code given} if no combination of types works
    */
   private Description complete(
       Connection database, Description given, List<String> candidates, Set<Object> tried)

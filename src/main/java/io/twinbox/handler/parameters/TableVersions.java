@@ -11,7 +11,10 @@ record TableVersions(String tables, String columns) {
 
   private static final String READ = SqlResources.read("sql/consume/table-versions.sql");
 
-  /** Reads the columns of the given tables or, given null, of the statement's locked tables. */
+  /**
+   * Reads the current columns of the given tables. If {@code tables} is null, finds the statement's
+   * tables among those that PostgreSQL locked when it parsed the statement.
+   */
   static TableVersions read(Connection database, String statement, String tables)
       throws SQLException {
     try (PreparedStatement query = database.prepareStatement(READ)) {

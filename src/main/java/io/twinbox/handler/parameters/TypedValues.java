@@ -54,8 +54,9 @@ record TypedValues(
   private record Literal(String text, String type) {}
 
   /**
-   * Binds the values. Returns false if a conversion may have lost information, in which case the
-   * caller must verify that the cached parameter types still match the columns.
+   * Binds the values to the statement. Returns false if converting a value to its parameter's
+   * cached type may have lost information. The caller must then check that no migration has changed
+   * the types since they were cached.
    */
   boolean bindTo(PreparedStatement prepared) throws SQLException {
     BitSet compared = comparedNumbers();
@@ -83,7 +84,10 @@ record TypedValues(
     return unchanged;
   }
 
-  /** Returns whether the conversion loses nothing, even if a migration has widened the column. */
+  /**
+   * Returns whether a value was converted without loss. If so, it does no harm if the cached type
+   * is outdated, for example because a migration has changed an integer column to numeric.
+   */
   private boolean isUnchanged(int i, Object value, Literal literal) {
     String text = literal.text();
     return text == null
@@ -101,7 +105,10 @@ record TypedValues(
     return values.get(i) instanceof Collection<?> list ? list : singleton(values.get(i));
   }
 
-  /** Finds numbers that are compared only with each other, which PostgreSQL would treat as text. */
+  /**
+   * Finds parameters that hold numbers and are compared only with other such parameters, as in
+   * {@code :#a >= :#b}. PostgreSQL would compare them as text, where 9 is greater than 10.
+   */
   private BitSet comparedNumbers() throws SQLException {
     BitSet numbers = new BitSet();
     for (int i = 0; i < values.size(); i++) {
@@ -167,7 +174,8 @@ record TypedValues(
       case "int2", "int4", "int8" -> number(i, type, text);
       case "numeric" ->
           types.hasGuessedNumeric() ? number(i, "int8", text) : new Literal(text, type);
-      // Bind numbers as exact decimals, as PostgreSQL infers a float even for functions like round.
+      // PostgreSQL infers a float even for round(:#amount). A float could lose digits, so bind the
+      // number as an exact decimal.
       case "float4", "float8" -> new Literal(text, isNumber(value) ? "numeric" : type);
       case "date", "time", "timetz", "timestamp", "timestamptz" -> time(i, type, text);
       case "uuid", "bool" ->
@@ -179,15 +187,17 @@ record TypedValues(
   }
 
   /**
-   * Keeps a value's own type if the statement accepts that type. So a string in {@code tags ||
-   * :#tag} is an element, not an array, and a number in {@code list -> :#n} is an index, not a key.
+   * Binds a value with its own type instead of the inferred type, if the statement allows that. For
+   * example, {@code tags || :#tag} then appends a string instead of parsing it as an array, and
+   * {@code list -> :#n} uses a number as an array index instead of a JSON key.
    */
   private Object convertOther(int i, String type, Object value) throws SQLException {
     if (type.startsWith("_") && INTEGER_BITS.containsKey(type.substring(1)) && isNumber(value)) {
       return number(i, type.substring(1), value.toString());
     }
     if (value instanceof String string) {
-      // Try varchar only for arrays and concatenation, as it would make citext case-sensitive.
+      // Bind a string as varchar only where PostgreSQL expects an array or concatenates values.
+      // Elsewhere, varchar would make a comparison with a citext column case-sensitive.
       boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
       return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
           ? value
@@ -206,9 +216,9 @@ record TypedValues(
   }
 
   /**
-   * Converts a number for a parameter that PostgreSQL infers as an integer, as it does even in
-   * {@code :#total > 0}. Uses a decimal wherever an integer would change the result, unless the
-   * result is stored as an integer.
+   * Converts a number for a parameter that PostgreSQL infers as an integer. PostgreSQL does so even
+   * in {@code :#total > 0}, where the value may be 19.99. The number is therefore bound as a
+   * decimal where needed, but a fraction is rejected if an integer column would just round it.
    */
   private Object number(int i, String integer, String text) throws SQLException {
     BigDecimal number = parse(text);
@@ -220,13 +230,14 @@ record TypedValues(
     boolean scaled = types.use(i) == Use.SCALED;
     boolean decimal;
     if (whole == null) {
-      // Allow a fraction in a product even for an integer column: 19.99 * 100 is a whole number.
+      // Allow a fraction that the SQL multiplies or divides, even if the result goes into an
+      // integer column. For example, 19.99 * 100 is a whole number.
       decimal = scaled || !types.isStoredAsInteger(database, i);
     } else if (types.mayBeDivided(i)) {
       decimal = !types.isStoredAsInteger(database, i);
     } else {
-      // Bind a whole number as a decimal in a product, which could overflow, or to keep the zeros
-      // of 2.00. The remaining numbers stay integers, so that PostgreSQL can use an index.
+      // Bind a whole number as an integer, so that PostgreSQL can use an index. There are two
+      // exceptions: multiplying integers could overflow, and 2.00 would lose its decimal places.
       decimal = scaled || number.scale() > 0;
     }
     if (decimal && types.accepts(database, i, "numeric")) {
@@ -251,7 +262,10 @@ record TypedValues(
         : null;
   }
 
-  /** Converts a date or time. A missing or surplus time zone is an error unless the SQL casts. */
+  /**
+   * Converts a date or time. Rejects a time that lacks a zone which the SQL type needs, or has a
+   * zone which the type would drop. An explicit CAST in the SQL allows both.
+   */
   private Object time(int i, String type, String text) throws SQLException {
     if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
       if (text.strip().matches("0|\\d{9,13}(\\.\\d+)?")) {
@@ -313,7 +327,8 @@ record TypedValues(
       return json(value);
     }
     if (value instanceof String text && (type.equals("date") || type.startsWith("time"))) {
-      // Check a timestamp's date but not its time zone, as SQL cannot add a zone to a whole array.
+      // In an array of timestamps, check only that each date is unambiguous. Do not require a time
+      // zone, because the user cannot apply AT TIME ZONE to a whole array.
       time(i, type.startsWith("timestamp") ? "date" : type, text);
     }
     BigDecimal number = INTEGER_BITS.containsKey(type) ? parse(value.toString()) : null;

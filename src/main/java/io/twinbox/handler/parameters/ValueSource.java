@@ -13,7 +13,9 @@ import org.apache.camel.component.sql.SqlHelper;
 /** Finds the value of a named parameter in a message. */
 final class ValueSource {
 
-  /** The exchange property that lists the map bodies which earlier SQL steps received. */
+  /**
+   * The exchange property that keeps the message body from before each SQL step, if it is a map.
+   */
   private static final String EARLIER_BODIES = "twinboxEarlierBodies";
 
   private static final Pattern PATH =
@@ -22,7 +24,10 @@ final class ValueSource {
 
   private final String name;
 
-  /** The start of a field path: for <code>${body[a][b]}</code>, the source that reads the body. */
+  /**
+   * Reads the object in which a nested field is looked up. For <code>${body[a][b]}</code>, that
+   * object is the message body.
+   */
   private final ValueSource root;
 
   private final List<String> keys;
@@ -96,8 +101,11 @@ final class ValueSource {
   }
 
   /**
-   * Returns the header or variable with the parameter's name. Throws if a message attribute would
-   * be used by accident, because an earlier statement replaced a body with a field of that name.
+   * Returns the header or variable with the parameter's name.
+   *
+   * <p>A payload field and a Pub/Sub attribute can have the same name. Once a query result has
+   * replaced the body, the parameter would silently get the attribute instead of the field. This
+   * method throws in that case, if the two values differ.
    */
   private Object headerOrVariable(Exchange exchange, Object body) {
     if (!SqlHelper.hasParameter(name, exchange, body)) {

@@ -16,7 +16,10 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
-/** Analyses the headers, variables and properties that a call sets. Names look like "header.id". */
+/**
+ * Analyses the steps of {@code call.camel.yaml} that set a header, a variable or a property. Each
+ * of these is identified by its kind and name, such as "header.id".
+ */
 public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps) {
 
   static final String BODY = "body";
@@ -73,7 +76,10 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
         && steps.stream().anyMatch(step -> !Steps.body(step).isEmpty());
   }
 
-  /** Returns the names of assignments that pass the test, and of all values derived from them. */
+  /**
+   * Returns the headers, variables and properties whose name and expression match the predicate,
+   * and all others that are computed from them.
+   */
   public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {

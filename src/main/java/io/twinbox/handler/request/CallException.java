@@ -35,8 +35,8 @@ public final class CallException extends RuntimeException {
   }
 
   /**
-   * Returns true for status 429, and for 403 with Retry-After, which some services use instead.
-   * That header is what makes a 403 count as an outage.
+   * Returns whether the service has reported a rate limit: status 429, or 403 with a Retry-After
+   * header. For a 403, {@code outage} is true only if the response had that header.
    */
   public boolean isRateLimit() {
     return status == HttpStatus.SC_TOO_MANY_REQUESTS

@@ -20,10 +20,13 @@ import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 record Credential(
     String header, Function<Map<String, Object>, String> lookup, RequestSequence call) {
 
-  /** True while this thread runs an HTTP or log step. Only those steps may touch a credential. */
+  /**
+   * True while this thread runs an HTTP step or a log step. These are the only steps that may read
+   * a header which holds a credential.
+   */
   private static final ThreadLocal<Boolean> IS_PASSED_ON = ThreadLocal.withInitial(() -> false);
 
-  /** Wraps the watcher of an HTTP or log step, so that the step may touch credential headers. */
+  /** Extends the hook around an HTTP or log step, so that the step may read credential headers. */
   static Watcher passedOn(Watcher step) {
     return exchange -> {
       IS_PASSED_ON.set(true);
@@ -43,7 +46,10 @@ record Credential(
     };
   }
 
-  /** Aborts the call if a step reads this credential as data: it would get only a placeholder. */
+  /**
+   * Aborts the call unless an HTTP or log step is running. Any other step that reads the header
+   * would work with this placeholder object instead of the secret.
+   */
   void refuseAsData() {
     if (!IS_PASSED_ON.get()) {
       throw call.abort(
@@ -66,7 +72,10 @@ record Credential(
     }
   }
 
-  /** Runs code inside an HTTP step, such as an SQL lookup, with access to credentials forbidden. */
+  /**
+   * Forbids reading credential headers while {@code part} runs. An HTTP step may read them, but
+   * code that runs within the step, such as an SQL lookup, must not.
+   */
   static <T> T notReadBy(Supplier<T> part) {
     IS_PASSED_ON.set(false);
     try {

@@ -76,7 +76,8 @@ final class HttpFailure {
     }
     int status = response.getStatusCode();
     if (status == CONFLICT) {
-      // Even a first attempt can get "in progress", if a duplicate delivery sent its request first.
+      // Even on a first attempt, the service may respond that the request is already in progress.
+      // Pub/Sub may have delivered the message twice, and the other copy may have been faster.
       return bodyContains(response, IN_PROGRESS)
           || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }
@@ -119,7 +120,10 @@ final class HttpFailure {
         : "";
   }
 
-  /** Returns whether Stripe says not to retry a 5xx, which it replays for the idempotency key. */
+  /**
+   * Returns whether Stripe has marked a 5xx response as not worth retrying. Stripe would return the
+   * same error for every request with the same idempotency key.
+   */
   static boolean isFinal(Throwable failure) {
     return status(failure) >= 500 && header(failure, "Stripe-Should-Retry").equals("false");
   }

@@ -65,7 +65,10 @@ public final class HttpSteps {
     };
   }
 
-  /** Detects missing fields only in steps that set a value, so conditions and logs are exempt. */
+  /**
+   * Watches for reads of missing fields in steps that set a header, variable, property or body.
+   * Conditions and log steps are not watched, so they may read a field that does not exist.
+   */
   private static InterceptStrategy requiredFields() {
     return (camel, node, target, next) ->
         node instanceof ProcessorDefinition<?> step
@@ -108,8 +111,9 @@ public final class HttpSteps {
   }
 
   /**
-   * Watches an `enrich` step. The result of its aggregation strategy counts as a body that the
-   * route has set, so the next request may send that result, unlike a plain response.
+   * Watches an `enrich` step that sends a request. Normally, a response is never sent on as the
+   * next request's body. But an aggregation strategy builds a new body on purpose, so that body may
+   * be sent.
    */
   private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
     Watcher request = request(camel, step.getExpression().getExpression());

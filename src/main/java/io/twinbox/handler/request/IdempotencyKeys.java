@@ -64,9 +64,9 @@ public final class IdempotencyKeys {
   }
 
   /**
-   * Encodes header values that the HTTP client would corrupt. An affected idempotency key is
-   * hashed, so that it stays short and unique. A key that can be sent intact must never change,
-   * because a retry during an upgrade would then charge twice.
+   * Encodes header values with characters that the HTTP client would corrupt. An idempotency key
+   * with such characters is hashed instead, so that it stays short and unique. Other keys must stay
+   * as older versions sent them, or a retry after an upgrade could charge a customer twice.
    */
   static void encode(ClassicHttpRequest request, String eventKey) {
     for (Header header : request.getHeaders()) {

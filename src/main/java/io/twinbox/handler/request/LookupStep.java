@@ -47,7 +47,8 @@ public final class LookupStep implements Processor {
   interface Tables {
 
     /**
-     * Returns a lookup's rows as JSON, from the query or as stored by an earlier attempt.
+     * Returns a lookup's rows as JSON. If an earlier attempt of the call has stored the rows, they
+     * are reused. Otherwise the query is run.
      *
      * @param statement identifies the SQL statement, and is the same in every attempt
      * @param values a hash of the statement's parameters
@@ -83,7 +84,8 @@ public final class LookupStep implements Processor {
   @Override
   public void process(Exchange exchange) throws Exception {
     if (header != null) {
-      // The credential's query runs later, so copy the exchange to preserve the query's parameters.
+      // The query for a secret header runs only when the request is sent. Copy the exchange,
+      // because later steps may change the values that the query uses as parameters.
       Exchange message = exchange.copy();
       exchange
           .getMessage()
@@ -157,7 +159,8 @@ public final class LookupStep implements Processor {
       return json.toString();
     } catch (SQLException e) {
       if (SqlState.isReadOnly(e)) {
-        // Omit the cause: a read-only SQL error would count as a failover and be retried forever.
+        // The lookup has tried to write. Do not attach the SQLException as the cause: Twinbox takes
+        // a "read-only" error for a database failover, and would retry forever.
         throw new IllegalStateException(
             e.getMessage().lines().findFirst().orElse("")
                 + ". A call only reads. Write in handle.camel.yaml");

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.springframework.jdbc.core.ConnectionCallback;
 
 /**
- * The results of the SQL lookups in one attempt of a call. If the service may have acted on a
- * request, retries reuse the rows that it was built from. See docs/adr/0008-lookups-in-calls.md.
+ * The results of the SQL queries (lookups) in one attempt of a call. Once the external service may
+ * have acted on a request, a retry must send the same request. So the retry reuses the stored
+ * results instead of querying again. See docs/adr/0008-lookups-in-calls.md.
  */
 public final class Lookups {
 
@@ -89,8 +90,9 @@ public final class Lookups {
   }
 
   /**
-   * Switches to matching stored lookups by their parameters instead of their order. A GET may
-   * return something else in each attempt, such as a shorter list, which changes the later lookups.
+   * Records that the call has sent a GET request. Its response may differ in a retry, for example
+   * by listing fewer items, so the retry may run different SQL lookups. From now on, a lookup's
+   * stored result is therefore found by its parameter values, not by the order of execution.
    */
   void afterGet() {
     mayTakeOtherPath = true;
@@ -105,14 +107,17 @@ public final class Lookups {
     }
   }
 
-  /** Marks the stored lookup results as final, because the service may have acted on a request. */
+  /**
+   * Keeps the lookup results stored so far for all retries. The external service may have acted on
+   * a request that was built from them, so a retry must send the same values.
+   */
   void confirm() {
     unconfirmed.clear();
   }
 
   /**
-   * After a failure, deletes the stored lookup results that the service cannot have acted on, so
-   * that the next attempt reads current rows.
+   * Deletes the lookup results that a failed attempt has stored, so that the retry reads current
+   * rows. Results are kept if the external service may have acted on a request built from them.
    */
   void release() {
     if (!unconfirmed.isEmpty()) {

@@ -30,16 +30,19 @@ final class RequestMessage {
       exchange.setProperty(ExchangePropertyKey.CHARSET_NAME, StandardCharsets.UTF_8.name());
     }
     removed = WithheldValues.of(exchange).remove(message);
-    // Restore the idempotency key if the route removed it, or a repeat could charge twice.
+    // Put the idempotency key back if the route has removed it. Without the key, the service would
+    // not recognise a retry, and could charge a customer twice.
     message.getHeaders().putIfAbsent(IdempotencyKeys.HEADER, key);
     body = message.getBody();
     String type = message.getHeader(Exchange.CONTENT_TYPE, String.class);
     encoded = Credential.notReadBy(() -> BodyEncoder.encode(body, type));
     message.setBody(encoded);
-    // Default to POST. If the URI has a query, Camel would send a GET and silently drop the body.
-    // A GET is intended only if the route has set the query in a header.
+    // Default to POST if there is a body. For a URI with a query string, Camel would send a GET and
+    // silently drop the body. If the route has set the header CamelHttpQuery, assume that it does
+    // want a GET.
     if (message.getHeader(Exchange.HTTP_QUERY) == null && !isEmpty(body)) {
-      // Use the enum, because Camel would search all its type converters for a string.
+      // Pass an enum rather than the string "POST", for which Camel would have to search all its
+      // type converters.
       message.getHeaders().putIfAbsent(Exchange.HTTP_METHOD, HttpMethods.POST);
     }
     headers = new CaseInsensitiveMap(message.getHeaders());
@@ -54,7 +57,8 @@ final class RequestMessage {
     Message message = exchange.getMessage();
     Withheld response = null;
     if (message.getBody() == encoded) {
-      // Restore the unencoded body, because no response has replaced it.
+      // The body is still the one that was encoded for sending, because no response has replaced
+      // it. Give the next steps the original, such as a map.
       message.setBody(body);
     } else {
       response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
@@ -63,7 +67,11 @@ final class RequestMessage {
     WithheldValues.afterRequest(exchange, sent, nextKey(observed), response);
   }
 
-  /** Resets the idempotency key after a write request, so that suffixes do not accumulate. */
+  /**
+   * Returns the idempotency key that the route's next steps see. After a request with side effects,
+   * this is the call's original key again. Otherwise, a route that appends a suffix for each
+   * request would send key-a and then key-a-b.
+   */
   private Object nextKey(ObservedRequest observed) {
     return observed.isLookup()
         ? removed.getOrDefault(IdempotencyKeys.HEADER, headers.get(IdempotencyKeys.HEADER))

@@ -39,7 +39,10 @@ record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> 
         ACCEPTS_409.matcher(uri).find(), OWN_CLIENT.matcher(uri).find(), statuses);
   }
 
-  /** Parses a status that ends retries. Rejects 403, which a revoked API key gets for all calls. */
+  /**
+   * Parses one entry of finalStatusCodes, the HTTP statuses after which a call is not retried. 403
+   * is not allowed, because a revoked API key would then turn every message into a dead letter.
+   */
   private static int finalStatus(String status) {
     if (!status.matches("4\\d\\d")
         || status.equals("403")

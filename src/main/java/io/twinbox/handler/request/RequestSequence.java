@@ -19,7 +19,10 @@ import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** One execution of {@code call.camel.yaml}. It tracks whether the service may have acted. */
+/**
+ * One execution of {@code call.camel.yaml}, which may send several requests. It tracks whether the
+ * external service may have acted on any of them, for example by charging a card.
+ */
 public final class RequestSequence {
 
   /** Decides when the call's requests may be sent. */
@@ -68,7 +71,10 @@ public final class RequestSequence {
   /** The last error response whose status the route has declared as not worth a retry. */
   private Exception finalRefusal;
 
-  /** The last request's host, for error messages. It is null unless a header chose the host. */
+  /**
+   * The host of the last request, for error messages. It is set only if the route has supplied the
+   * URL in the header CamelHttpUri, and is null otherwise.
+   */
   private String chosenHost;
 
   private Throttle throttle = new Throttle() {};
@@ -153,7 +159,8 @@ public final class RequestSequence {
       fatal = new IllegalStateException(OWN_CLIENT);
     }
     if (fatal != null) {
-      // Send nothing more: a fallback provider must not charge if the first one may have charged.
+      // The route has caught a failure that must end the call, so send no further request. For
+      // example, it must not try a second payment provider if the first may have charged the card.
       throw fatal;
     }
     if (hasSucceeded && !isSuccessRecorded) {
@@ -196,8 +203,8 @@ public final class RequestSequence {
   }
 
   /**
-   * Discards the saved lookup results that the service cannot have acted on, so that the next
-   * attempt reads current rows.
+   * Deletes the lookup results that this attempt has saved, so that a retry reads current rows.
+   * Results are kept if the external service may have acted on a request built from them.
    */
   public void releaseRows() {
     lookups.release();
@@ -230,7 +237,7 @@ public final class RequestSequence {
       boolean namesHost = chosenHost != null && (outage || HttpFailure.status(failure) > 0);
       throw new CallException(
           outage
-              // A route that is being reloaded also counts as an outage.
+              // Camel throws this while it reloads a route, so the message is not at fault.
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
           mayHaveBeenMade,
           (step == null ? "" : step + ": ")
@@ -276,7 +283,8 @@ public final class RequestSequence {
       }
       IdempotencyKeys.encode(request, key);
       if (atMostOnce) {
-        // Reuse no connection: if the service closed it, the next outcome would be unknown.
+        // Use each connection only once. A request on a reused connection fails if the service has
+        // closed it meanwhile, and Twinbox could not tell whether the request had arrived.
         request.setHeader(HttpHeaders.CONNECTION, "close");
       }
       // Add the trace headers, if tracing is on.
@@ -284,7 +292,11 @@ public final class RequestSequence {
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
     }
 
-    /** Asks the throttle, which must not postpone an at-most-once call that is partly made. */
+    /**
+     * Asks the throttle for permission to send the request. A postponed call starts again from its
+     * first request. So an at-most-once call must not be postponed once the service may have acted
+     * on one of its requests.
+     */
     private void admit(ClassicHttpRequest request) {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
@@ -333,7 +345,7 @@ public final class RequestSequence {
         finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
-      // There is no exception if the route accepts an error response as its result.
+      // This is null even after an HTTP error, if the step is configured to accept that status.
       Exception rejected = exchange.getException();
       if (serviceMayHaveActed(rejected)) {
         mayHaveBeenMade = true;
@@ -341,7 +353,8 @@ public final class RequestSequence {
         lookups.confirm();
         identities.add(identity);
         if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {
-          // End the call, so that the route cannot catch a redirect and try a second service.
+          // The service may have acted although the step failed, for example with a redirect. End
+          // the call, so that the route cannot catch the failure and repeat the action elsewhere.
           fatal = rejected;
         }
       }

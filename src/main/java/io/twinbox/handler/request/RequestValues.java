@@ -116,7 +116,10 @@ final class RequestValues {
     return value.getLanguage().matches("header|variable") || assignments.outline(value).equals("_");
   }
 
-  /** Guesses the body's format from its text, as Content-Type may be set later or several times. */
+  /**
+   * Guesses from a body template's text whether it is a form or JSON. The Content-Type header is
+   * not reliable here, because the route may set it after the body, or more than once.
+   */
   private Format formatOfBody(String outline) {
     if (sendsForms && FORM.matcher(outline).lookingAt()) {
       return Format.FORM;
@@ -127,8 +130,9 @@ final class RequestValues {
   }
 
   /**
-   * Disables trimming and pretty-printing. Both would return a new string, for which {@link Texts}
-   * would not know which parts are values that need escaping.
+   * Turns off Camel's trimming and pretty-printing of a template's result. {@link Texts} remembers
+   * for each String object which parts need escaping. Both options would create a new String, and
+   * so lose that information.
    */
   private static void keepPieces(ExpressionDefinition value) {
     if (value instanceof SimpleExpression simple) {

@@ -41,7 +41,10 @@ final class WatchedClient extends HttpComponent {
   /** The token caches by OAuth2 options, so that steps with equal options share a token. */
   private final Map<Map<String, Object>, SharedToken> tokens = new ConcurrentHashMap<>();
 
-  /** The stand-in's URL, to which a local run diverts requests for remote hosts, or null. */
+  /**
+   * The URL of the fake service that receives requests for remote hosts under `twinbox run`. It is
+   * null if requests go to the real hosts.
+   */
   private final String standIn;
 
   private final List<String> allowedHosts;
@@ -89,7 +92,10 @@ final class WatchedClient extends HttpComponent {
     };
   }
 
-  /** Resolves passwords only for the client's configurer, so no URI that Camel logs has them. */
+  /**
+   * Replaces password placeholders with the real passwords, in a copy of the options that only the
+   * HTTP client gets. The endpoint's URI, which Camel logs, keeps the placeholders.
+   */
   @Override
   protected HttpClientConfigurer createHttpClientConfigurer(
       Map<String, Object> parameters, boolean secure) throws Exception {
@@ -110,7 +116,10 @@ final class WatchedClient extends HttpComponent {
     return configurer;
   }
 
-  /** URL-encodes a secret, unless it is already encoded, as Twinbox 0.8.0 required of users. */
+  /**
+   * URL-encodes a secret, unless it is already encoded. Users of Twinbox 0.8.0 had to encode their
+   * secrets themselves.
+   */
   private static String formValue(String value) {
     return Secrets.ENCODED.matcher(value).matches()
         ? value

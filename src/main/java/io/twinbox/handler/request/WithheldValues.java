@@ -7,12 +7,13 @@ import org.apache.camel.Message;
 import org.apache.camel.util.CaseInsensitiveMap;
 
 /**
- * The values that a call's route can read, but that its next request must not send: the message's
- * attributes, which publishers control, and leftovers from the previous request and its response.
+ * Keeps headers and bodies from being sent to an external service by accident. This covers the
+ * Pub/Sub attributes, which any publisher can set, and whatever the previous request and response
+ * have left in the Camel message. The route can still read these values.
  *
  * <p>The record is immutable, because the sub-exchanges of a {@code split} share it.
  *
- * @param headers the withheld headers, by case-insensitive name
+ * @param headers the headers that must not be sent, by case-insensitive name
  * @param body the previous response's body, or null
  */
 record WithheldValues(Map<String, Object> headers, Withheld body) {
@@ -20,7 +21,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   /** A value that the next request must not send, and the replacement to send instead. */
   record Withheld(Object value, Object replacement) {
 
-    /** Compares by identity, because an equal value that the route has set anew must be sent. */
+    /**
+     * Returns whether {@code current} is the very object that must not be sent. This uses ==,
+     * because an equal but different object was set by the route on purpose, and must be sent.
+     */
     boolean is(Object current) {
       return value == current;
     }
@@ -72,7 +76,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Stops withholding headers that the route has set explicitly, even to their previous values. */
+  /**
+   * Lets the next request send the named headers, because a step of the route has set them. This
+   * applies even if the step did not change their values.
+   */
   void keepHeaders(Exchange exchange, List<String> names) {
     if (names.stream().anyMatch(headers::containsKey)) {
       Map<String, Object> others = new CaseInsensitiveMap(headers);
@@ -81,7 +88,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /** Stops withholding the body after the route has set it explicitly, even to the response. */
+  /**
+   * Lets the next request send the current body, because a step of the route has set it. This
+   * applies even if the step has set it to the previous response.
+   */
   void keepBody(Exchange exchange) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
@@ -113,10 +123,11 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   }
 
   /**
-   * After a request, restores the headers for the route, and records what to withhold next time.
+   * Puts back the headers that were removed for a request, so that later steps can read them. Also
+   * records which values the next request must not send.
    *
    * @param key the idempotency key that the route sees from now on
-   * @param response the response body to withhold, or null if the message's body is not a response
+   * @param response the response's body, or null if the message's body is not a response
    */
   static void afterRequest(Exchange exchange, Sent sent, Object key, Withheld response) {
     Map<String, Object> next = sent.headersOfNextRequest();
@@ -127,7 +138,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(allBut(next, readable), response));
   }
 
-  /** Returns the headers to withhold: those that differ from what the next request should send. */
+  /**
+   * Returns the message's current headers that the next request must not send. These are the ones
+   * that are missing from {@code next}, or have another value there.
+   */
   private static Map<String, Object> allBut(Map<String, Object> next, Map<String, Object> current) {
     Map<String, Object> headers = new CaseInsensitiveMap();
     current.forEach(

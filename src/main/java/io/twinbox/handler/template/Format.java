@@ -7,8 +7,10 @@ import io.twinbox.handler.template.Piece.Own;
 import java.util.List;
 
 /**
- * The formats for which a request's template values are escaped. A nested template becomes part of
- * the outer template's syntax where the format allows that, and is escaped as a value elsewhere.
+ * The formats of a request's URL and body, each with its own rules for escaping inserted values.
+ *
+ * <p>One template's result can be inserted into another template, where its position decides
+ * whether it is escaped. For example, JSON is escaped between quotes, and stays JSON elsewhere.
  */
 public enum Format {
   JSON,
@@ -73,7 +75,10 @@ public enum Format {
     };
   }
 
-  /** Escapes a value in a JSON string or form field, if the field itself contains JSON or HTML. */
+  /**
+   * Escapes a value for JSON or HTML that is embedded in a JSON string or a form field, such as an
+   * e-mail's HTML in a JSON request. The caller then escapes the result for the outer format.
+   */
   static String inField(String name, Piece value, String before, String after) {
     if (Texts.KEY_NAME.matcher(name).find()) {
       return value.text();

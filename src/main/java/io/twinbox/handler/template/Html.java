@@ -75,8 +75,9 @@ public final class Html {
   }
 
   /**
-   * Treats a value at the start of a URL attribute as a whole link, and escapes it if it is unsafe.
-   * An app's scheme, such as upi:, is allowed only if it comes from the route, not the message.
+   * Checks a value that supplies a link's URL, as in an href, and percent-encodes it if its scheme
+   * is unsafe. A scheme that opens an app, such as upi:, is allowed only if the route's author
+   * wrote it, not if it comes from the message.
    */
   private static String link(Piece piece) {
     String link = piece instanceof Draft ? Format.URI.write(List.of(piece)).text() : piece.text();

@@ -20,7 +20,10 @@ public final class Json {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** Matches the start of JSON, even after a placeholder (_) for items collected in a loop. */
+  /**
+   * Matches the start of a JSON template. Inserted values, shown as _, may come first, because a
+   * loop may append each JSON item to a variable that holds the earlier items.
+   */
   private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
 
   private static final Pattern STRING = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?");
@@ -42,7 +45,10 @@ public final class Json {
     return strings(place.before()).length % 2 == 0;
   }
 
-  /** Splits JSON at unescaped quotes. Control characters mask escaped quotes and backslashes. */
+  /**
+   * Splits JSON at the quotes that begin and end its strings. Escaped quotes and backslashes are
+   * first replaced by control characters, so that they cause no split.
+   */
   private static String[] strings(String json) {
     return json.replace("\\\\", "\1").replace("\\\"", "\2").split("\"", -1);
   }
@@ -83,7 +89,8 @@ public final class Json {
     String text = value.text();
     boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
     if (value.object() instanceof Map || value.object() instanceof Collection) {
-      // Keep Java's format if it is valid JSON, as [1, 2] is, so a retried request stays identical.
+      // Use the result of toString() if it is already the right JSON, such as [1, 2]. Reformatting
+      // it would change a request that an older version sent and this version retries.
       return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
     }
     if (text.isEmpty() && isMember && value.object() == null) {

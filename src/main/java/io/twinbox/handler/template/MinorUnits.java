@@ -30,7 +30,7 @@ final class MinorUnits extends ExpressionAdapter {
         return new BigDecimal(text).scaleByPowerOfTen(decimals).longValueExact();
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // Fall through to an error without this exception as its cause, which could leak the amount.
+      // The error is thrown below. Drop this exception, whose text could leak the amount.
     }
     throw new IllegalArgumentException(
         "minorUnits: the amount is missing, too large, or not a number with at most %d decimals"
@@ -47,7 +47,7 @@ final class MinorUnits extends ExpressionAdapter {
         return decimals;
       }
     } catch (IllegalArgumentException e) {
-      // Fall through to an error without this exception as its cause, which could leak the value.
+      // The error is thrown below. Drop this exception, whose text could leak payload data.
     }
     throw new IllegalArgumentException(
         "minorUnits: the currency must be an ISO 4217 code, such as EUR, or a number of decimals");

@@ -8,10 +8,16 @@ import java.util.List;
 /** A part of a rendered request template: literal text, an inserted value or a nested template. */
 sealed interface Piece {
 
-  /** Returns the text that the route's steps see, and from which idempotency keys are built. */
+  /**
+   * Returns this piece as it appears in the template's result, which later steps of the route read.
+   * Idempotency keys are built from this text.
+   */
   String text();
 
-  /** Returns the text with numbers in plain notation, before an enclosing template escapes it. */
+  /**
+   * Like {@link #text}, but writes numbers without an exponent: 1000 instead of 1E+3. The result is
+   * not yet escaped for the template into which it is inserted.
+   */
   default String readable() {
     return text();
   }
@@ -54,8 +60,9 @@ sealed interface Piece {
     }
 
     /**
-     * Returns no placeholder for an empty variable. A variable that collects items in a loop starts
-     * empty, and its placeholder would hide the start of the text from format detection.
+     * Returns the placeholder "_", or nothing for an empty value that is not from the body. A
+     * template's format is detected from how its text begins. A loop's template often begins with a
+     * variable that is still empty, and a placeholder for it would hide the real beginning.
      */
     @Override
     public String outline() {

@@ -15,11 +15,12 @@ import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.util.StringQuoteHelper;
 
 /**
- * Adds {@code minorUnits}, {@code html} and {@code optional} to Camel's Simple language, and lets
- * {@code map} and {@code list} nest.
+ * Adds the functions {@code minorUnits}, {@code html} and {@code optional} to Camel's Simple
+ * language, and allows {@code map} and {@code list} inside each other.
  *
- * <p>Camel splits arguments at every comma, even in a nested function, and gives a custom function
- * only one argument. To bypass both, this class poses as the cache that Camel's parser reads first.
+ * <p>Camel's parser cannot do this: it splits arguments at every comma, even in a nested function,
+ * and gives a custom function only one argument. But it looks each function up in a cache before
+ * parsing it. So this class replaces that cache, and parses these functions itself.
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 

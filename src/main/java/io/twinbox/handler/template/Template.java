@@ -99,7 +99,8 @@ public final class Template extends ExpressionAdapter {
     if (ENCODER.matcher(node.source).matches()) {
       return Texts.of(exchange).encoded(value);
     }
-    // Trust a result that is a quoted constant in the expression, such as a branch of a ternary.
+    // Do not escape text that the route's author has supplied. That is a setting, or a string that
+    // is quoted in the expression itself, such as 'a' in `condition ? 'a' : 'b'`.
     boolean isOwn =
         node.isSetting || (value instanceof String text && node.source.contains("'" + text + "'"));
     return isOwn ? Texts.of(exchange).own(value) : value;

@@ -24,7 +24,10 @@ import org.apache.camel.support.ExpressionAdapter;
  */
 public final class Texts {
 
-  /** Matches names of idempotency keys. A key must never change, so new escaping rules skip it. */
+  /**
+   * Matches the names of headers and fields that hold an idempotency key. Newer escaping rules do
+   * not apply to them, because a retry after an upgrade must send the same key as before.
+   */
   public static final Pattern KEY_NAME = Pattern.compile("(?i)(?:idempoten[\\w-]*|request[-_]?id)");
 
   /** Matches a URL-encoded value that contains at least one + or % escape. */
@@ -60,8 +63,9 @@ public final class Texts {
   }
 
   /**
-   * Wraps an expression from which an idempotency key is built. The key must never change, so JSON
-   * in the result is not escaped yet, and numbers keep their exponents.
+   * Wraps an expression that is used to build an idempotency key. A retry after an upgrade must
+   * send the same key as before. So the result is left as Camel renders it: values in JSON are not
+   * escaped at this point, and 1E+3 is not rewritten as 1000.
    */
   public static Expression forKey(Expression original) {
     return wrap(
@@ -77,7 +81,10 @@ public final class Texts {
         });
   }
 
-  /** Wraps an expression so that it escapes values even when the handler runs the call's route. */
+  /**
+   * Wraps an expression so that it always escapes the values that it inserts. Escaping is normally
+   * off in a handler, but a handler can invoke a route of {@code call.camel.yaml}, which needs it.
+   */
   public static Expression evenInHandler(Expression original) {
     return wrap(
         original,
@@ -145,9 +152,9 @@ public final class Texts {
   }
 
   /**
-   * Joins a template's pieces. JSON and HTML are escaped at once, so that any step may sign, parse
-   * or encode the result. Other text is escaped later, when its use in a request reveals its
-   * format.
+   * Joins a template's pieces into a string. Values in JSON and HTML are escaped now, so that later
+   * steps can sign, parse or encode the final text. Values in other text are escaped only when a
+   * request uses the text, because only then is it known to be, say, a URL or a form.
    */
   String join(List<Piece> pieces) {
     String outline = Piece.outlineOf(pieces);

@@ -7,14 +7,18 @@ import io.twinbox.handler.template.Format.Place;
 /** Escapes a value so that it cannot break out of its path segment, query field or form field. */
 final class Url {
 
-  // Harmless characters stay unescaped, so that a request retried after an upgrade is identical.
+  // These escapers leave harmless characters alone, as older versions of Twinbox did. A request
+  // that is retried after an upgrade must be identical to the first attempt.
   private static final Escaper SEGMENT = new PercentEscaper("-._~!$'()*,:@&=+", false);
   private static final Escaper FIELD = new PercentEscaper("-._~!$'()*,:@/", false);
   private static final Escaper NESTED_FIELD = new PercentEscaper("-._~!$'()*,:@/=?;[]", false);
 
   private Url() {}
 
-  /** Returns whether a nested template adds path segments or fields, instead of being one value. */
+  /**
+   * Returns whether a template that is inserted into a URL or form adds its own path segments or
+   * fields, as "/items/1" can. If not, its whole text is escaped as a single value.
+   */
   static boolean continues(Format format, Piece template, Place place) {
     String before = place.before();
     String outline = template.outline();
@@ -36,7 +40,10 @@ final class Url {
     return isInQuery(format, place.before()) ? inField(format, value, place) : inPath(value, place);
   }
 
-  /** Returns whether a value starts the template and counts as a complete path, query or URI. */
+  /**
+   * Returns whether an inserted value supplies a whole path, query, form or URI, rather than one
+   * segment or field. Only a value at the very start of the template can do so.
+   */
   private static boolean isWhole(Format format, Piece value, Place place) {
     return place.before().isEmpty()
         && switch (format) {
@@ -77,8 +84,9 @@ final class Url {
     if (!place.isNested()) {
       return FIELD.escape(text);
     }
-    // Twinbox up to 0.6.0 sent values in nested templates unescaped. To keep requests the same,
-    // encode only the characters that the service would misread.
+    // Twinbox up to 0.6.0 did not escape the values of a template inside another template. A retry
+    // after an upgrade should send the same request, so encode only the characters that the service
+    // would misread.
     return format == Format.FORM
         ? text.replace("%", "%25").replace("&", "%26").replace("+", "%2B")
         : NESTED_FIELD.escape(text);

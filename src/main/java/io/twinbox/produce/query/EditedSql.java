@@ -6,8 +6,9 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /**
- * A query with replaced parts. Each replacement gets a line of its own, and the rest keeps its
- * columns, so that a position in an error can be traced to the user's file.
+ * A user's query in which Twinbox has replaced some text, such as table names. Each replacement
+ * gets a line of its own, and all other text keeps its position within its line. So the line and
+ * column in a BigQuery error can be mapped back to the user's file.
  */
 public final class EditedSql {
 
@@ -17,7 +18,10 @@ public final class EditedSql {
 
   private final StringBuilder sql = new StringBuilder();
 
-  /** For each edited line, its position in the original: "line", or "line:column" if replaced. */
+  /**
+   * For each line of the edited SQL, its line number in the original. For a line that holds a
+   * replacement, the entry is the "line:column" of the replaced text.
+   */
   private final List<String> origins = new ArrayList<>();
 
   /** Applies the edits, which are keyed by their start offset in the original SQL. */

@@ -36,8 +36,9 @@ public final class QueryTables {
   public static final String PREFIX = "twinbox";
 
   /**
-   * The SQL template that simulates pseudo-columns, which only real tables have. A join adds them
-   * as one extra STRUCT column, so that the table's alias still covers only its regular columns.
+   * SQL that adds BigQuery's pseudo-columns, such as _PARTITIONTIME, to the test data that replaces
+   * a table. They are put in a separate STRUCT column, so that {@code alias.*} still returns only
+   * the regular columns.
    */
   private static final String WITH_PSEUDO_COLUMNS =
       """
@@ -223,10 +224,10 @@ public final class QueryTables {
   }
 
   /**
-   * Returns the query with its tables replaced.
+   * Returns the query with its tables replaced by other SQL, such as test data.
    *
-   * @param isPartitioned decides which table of a join an unqualified _PARTITIONTIME belongs to,
-   *     because schema files do not say that
+   * @param isPartitioned whether a table is partitioned, which schema files do not say. In a join,
+   *     this decides which table an unqualified _PARTITIONTIME belongs to
    * @param rows returns the SQL that replaces a table, or null to keep the table. If its second
    *     argument is true, the SQL must include the pseudo-columns, prefixed with {@link #PREFIX}
    */

@@ -10,13 +10,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Prevents a LIMIT in a topic's query from silently losing events. One extra row is requested. If
- * it arrives, the run fails, so that the watermark does not pass unread rows. A query ordered by
- * its watermark may reach its LIMIT, because the next run continues where it stopped. In both
- * cases, the rows within the LIMIT are emitted.
+ * Prevents a LIMIT in a topic's query from silently losing events.
  *
- * <p>A subquery's LIMIT cannot be raised in this way. If the subquery supplies the events, rather
- * than only filtering them, a result with exactly LIMIT rows is treated as truncated.
+ * <p>Twinbox asks BigQuery for one row more than the LIMIT, and emits only the rows within the
+ * LIMIT. If the extra row arrives, the result was cut off. The run then fails, so that the next run
+ * does not skip the unread rows. It need not fail if the query is ordered by its watermark column,
+ * because the next run then continues where this one stopped.
+ *
+ * <p>A subquery's LIMIT cannot be raised in this way. If the subquery's rows become events, a
+ * result with exactly LIMIT rows is assumed to be cut off.
  */
 public final class RowLimit {
 
@@ -84,7 +86,8 @@ public final class RowLimit {
                 addSuppliers(source, query, suppliers);
               }
             });
-    // A subquery also supplies events if it selects their keys: WHERE id IN (SELECT new ids).
+    // In `WHERE id IN (SELECT ...)`, a LIMIT in the subquery can lose events too. That is the case
+    // if the subquery filters by @since, and the event key is built from `id`.
     select
         .filters()
         .forEach(
@@ -146,7 +149,10 @@ public final class RowLimit {
     return limited;
   }
 
-  /** Collects the SELECTs that have a LIMIT, except joined lookups of one value with LIMIT 1. */
+  /**
+   * Collects the SELECTs whose LIMIT could lose events. A joined subquery with LIMIT 1 is skipped
+   * if it only looks up a value, rather than reading the new rows.
+   */
   private static void addLimited(
       Select select, boolean isJoined, Set<Select> seen, List<Select> limited) {
     boolean isResult = seen.isEmpty();
@@ -202,9 +208,11 @@ public final class RowLimit {
   }
 
   /**
-   * Throws if a LIMIT has cut off rows that the next run would not read. Call this after the last
-   * page, with the run's initial watermark, or with null for a backfill, which reads each range
-   * once.
+   * Throws if a LIMIT has cut off rows that no later run would read. Call this after the last page
+   * of the result.
+   *
+   * @param watermark the watermark at the start of the run. It is null for a backfill, which never
+   *     comes back for rows that were cut off
    */
   public void finish(Instant watermark, Consumer<String> warning) {
     limits.forEach(limit -> finish(limit, watermark, warning));

@@ -239,8 +239,9 @@ public final class Select {
     private final Map<Map.Entry<Select, String>, Boolean> visited = new HashMap<>();
 
     /**
-     * Collects the tokens that define the named column, or all columns if the name is "*". Returns
-     * false if the query does not define the column, but at most passes it through from a table.
+     * Collects the tokens from which the named result column is computed. The name "*" means all
+     * columns. Returns false if no SELECT list names the column, although it may still come from a
+     * table through {@code SELECT *}.
      */
     boolean column(Select select, String name) {
       Boolean known = visited.get(Map.entry(select, name));
@@ -272,8 +273,8 @@ public final class Select {
     }
 
     /**
-     * Returns whether {@code * EXCEPT (...)} or {@code * REPLACE (...)} mentions the column. When
-     * all columns are traced (the name "*"), a star with either modifier is skipped entirely.
+     * Returns whether {@code * EXCEPT (...)} or {@code * REPLACE (...)} mentions the named column.
+     * The name "*" stands for any column.
      */
     private static boolean excludes(Column star, String name) {
       return star.value.stream()

@@ -37,8 +37,9 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the tables that match this name, sorted. If matches exist in several Google Cloud
-   * projects, returns only those in this name's project, or else those without a project.
+   * Returns the given tables that match this name, sorted. If the matches are in different Google
+   * Cloud projects, only those in the same project as this name are returned. If there are none,
+   * the matches that name no project are returned.
    */
   public List<String> in(Collection<String> tables) {
     List<String> found = tables.stream().filter(name -> reads(of(name))).sorted().toList();
@@ -67,7 +68,10 @@ public record TableName(String project, String dataset, String table) {
         .orElse(null);
   }
 
-  /** Finds this table's schema, or else the schema of a matching wildcard table in the query. */
+  /**
+   * Returns the name of this table's schema, or null. A table such as orders_2026 that has no
+   * schema uses that of orders_*, if the query reads that wildcard table.
+   */
   public String schemaIn(Collection<String> schemas, List<TableName> readByQuery) {
     return Stream.concat(
             Stream.of(this),

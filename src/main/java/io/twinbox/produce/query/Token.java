@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public record Token(String text, int position, int end, List<Token> inside) {
 
-  /** Matches the query parameter for the start of the time range, also by its name in 0.1.0. */
+  /** Matches the query parameter `since`, which Twinbox 0.1.0 called `watermark`. */
   public static final String SINCE = "@SINCE|@WATERMARK";
 
   private static final String NAME = "(?:`[^`]*+`|\\w++)";

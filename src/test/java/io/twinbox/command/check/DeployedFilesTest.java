@@ -61,7 +61,7 @@ class DeployedFilesTest {
   }
 
   @Test
-  void theOnlyEntryIsReplacedInAFileWithoutALastLineBreak() throws IOException {
+  void aFileListIsFixedEvenIfItsOnlyEntryEndsWithoutALineBreak() throws IOException {
     String start = "configMapGenerator:\n  - files:\n";
 
     assertThat(fix(start + "      - old.sql"))

@@ -30,7 +30,7 @@ class ProjectCheckTest {
   }
 
   @Test
-  void aCopiedConsumerMustHaveItsTopicsNameAndASubscriptionOfItsOwn() throws IOException {
+  void aConsumerWithTheWrongTopicNameOrAnotherConsumersSubscriptionIsReported() throws IOException {
     folder("orders", "orders", "orders-ledger");
     folder("orders/billing", "orders", "orders-billing");
     folder("orders/mail", "${ENVIRONMENT}-orders", "${ENVIRONMENT}-mail");

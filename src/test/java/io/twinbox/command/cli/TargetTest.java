@@ -10,7 +10,7 @@ import org.springframework.mock.env.MockEnvironment;
 class TargetTest {
 
   @Test
-  void everyBuiltInOperationHasAnExplicitRuleForItsDatabase() {
+  void everyBuiltInOperationDefinesWhichDatabaseItRunsAgainst() {
     MockEnvironment settings =
         new MockEnvironment()
             .withProperty("topic.name", "orders")

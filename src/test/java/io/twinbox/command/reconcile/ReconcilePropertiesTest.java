@@ -17,7 +17,8 @@ class ReconcilePropertiesTest {
     "quarter, 2025-10-01",
     "year, 2025-01-01"
   })
-  void theTimeRangeBeginsWithThePreviousBillingPeriod(String period, String start) {
+  void theStartOfThePreviousBillingPeriodIsComputedForEveryPeriodLength(
+      String period, String start) {
     MockEnvironment settings =
         new MockEnvironment().withProperty("twinbox.reconcile.period", period);
 

@@ -126,8 +126,8 @@ class GivenRowsTest {
 
   @Test
   void aQueryThatWouldReadARealTableIsRejected() {
-    // Reading a real table must be detected even if no bytes are billed, as with a BigQuery
-    // reservation. An empty table simulates this case.
+    // Twinbox must notice that the query reads a real table even if BigQuery bills no bytes, as
+    // under capacity pricing. Reading an empty table also bills no bytes.
     BIG_QUERY.createTable("shop", "real", "[{\"name\": \"id\", \"type\": \"STRING\"}]");
 
     assertThatThrownBy(

@@ -135,7 +135,7 @@ class RunsTest {
   }
 
   @Test
-  void aQueryThatSumsOnlyNewRowsFailsEvenIfTheTestExpectsItsResult() throws Exception {
+  void aQueryThatReturnsDifferentPartialSumsUnderOneEventKeyFailsItsTest() throws Exception {
     String query =
         """
         SELECT id AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload, MAX(loaded_at) AS watermark
@@ -146,7 +146,7 @@ class RunsTest {
   }
 
   @Test
-  void aQueryThatSumsAllRowsAndHasAVersionInItsEventKeyPasses() throws Exception {
+  void aQueryThatGivesEachUpdatedSumANewEventKeyPassesItsTest() throws Exception {
     String query =
         """
         SELECT CONCAT(id, '/', COUNT(*)) AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload,
@@ -177,7 +177,7 @@ class RunsTest {
         "CONCAT(id, current_date('Europe/Berlin'))",
         "CONCAT(id, DATE(@since))"
       })
-  void aNondeterministicEventKeyFailsATestWithSimulatedRunsAndWarnsInOtherTests(String key)
+  void aNondeterministicEventKeyFailsATestThatSimulatesSeveralQueryRuns(String key)
       throws Exception {
     List<Result> results = run(ROWS.formatted(key), WITH_AND_WITHOUT_RUNS);
 
@@ -194,7 +194,7 @@ class RunsTest {
   }
 
   @Test
-  void twoPayloadsForOneEventKeyFailATestWithSimulatedRunsAndWarnInOtherTests() throws Exception {
+  void twoPayloadsForOneEventKeyFailATestThatSimulatesSeveralQueryRuns() throws Exception {
     Files.writeString(
         consumer.resolve("book.sql"),
         """
@@ -259,8 +259,8 @@ class RunsTest {
 
   @ParameterizedTest
   @CsvSource({"CAST(NULL AS STRING), event_key is NULL", "id || CHR(0), a NUL character"})
-  void aRejectedRowFailsATestWithoutSimulatedRunsOnlyIfTheProjectSetsAnEdition(
-      String key, String reason) throws Exception {
+  void aRowWithAnInvalidEventKeyFailsATestIfTheProjectOptsIntoNewerRules(String key, String reason)
+      throws Exception {
     String query = ROWS.formatted(key);
 
     Result old = run(query, WITH_AND_WITHOUT_RUNS).get(1);

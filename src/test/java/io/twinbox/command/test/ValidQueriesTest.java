@@ -95,7 +95,10 @@ class ValidQueriesTest {
     BIG_QUERY.close();
   }
 
-  /** Writes a query.sql that has the given query from line 2 on, and makes each row a payload. */
+  /**
+   * Writes a query.sql that wraps the given query, and turns each of its rows into a JSON payload.
+   * The given query starts on line 2 of the file.
+   */
   private static Path write(String query) throws IOException {
     return Files.writeString(
         topic.resolve("query.sql"),

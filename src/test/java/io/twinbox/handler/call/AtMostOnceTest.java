@@ -134,13 +134,14 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anOperatorCanResendARequestThatWasRefusedInA200Response() {
+  void anOperatorCanResendARequestThatGotStatus200WithAnErrorInTheBody() {
     respond(200, "unusable");
     mail("a");
     eventually().until(() -> count("inbox_message WHERE call_state = 'carried out'") == 1);
     respond(200, "sent");
 
-    // The operation call-resend is refused during a retry of the handler, so keep trying.
+    // Twinbox rejects call-resend while a pod is retrying the message, so repeat it until it is
+    // accepted.
     eventually()
         .ignoreExceptions()
         .until(
@@ -190,7 +191,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void a429IsNotRetriedIfAnEarlierRequestHasSucceeded() {
+  void aRateLimitedRequestIsNotRetriedIfAnEarlierRequestOfTheSameCallSucceeded() {
     service.answerWith(request -> new Answer(request.path().equals("/copies") ? 429 : 200, ""));
     publish("{}", Map.of("outbox_id", "first", "copy", "yes"));
     awaitDead(1);
@@ -266,7 +267,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRepublishedEventBecomesADeadLetterEvenIfItsTimestampIsInTheFuture() {
+  void aRepublishedEventCausesNoAutomaticCallEvenIfItsCreationTimeIsInTheFuture() {
     String later = Instant.now().plusSeconds(3_600).toString();
     publish("{}", Map.of("outbox_id", "first", "outbox_created_at", later));
     awaitDead(1);
@@ -277,7 +278,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aHandlerThatFailsGetsTheStoredResponseAgain() {
+  void aFailedHandlerIsRetriedWithTheSavedResponseInsteadOfANewRequest() {
     respond(200, "unusable");
     mail("first");
     eventually().until(() -> count("transactional_inbox_dead_letter WHERE failures > 1") == 1);
@@ -342,7 +343,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aBacklogInWhichEachMessageComesTwiceSendsEachMailOnceAfterAPause() throws Exception {
+  void duplicateMessagesThatPileUpDuringAPauseSendEachMailOnlyOnce() throws Exception {
     operate("pause", Map.of());
     eventually().until(() -> count("twinbox_pause_status WHERE confirmed = 2") == 1);
     publish(
@@ -403,7 +404,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anOperatorCannotSupplyOneResponseForSeveralRepeatableCalls() {
+  void anOperatorCanSupplyOneResponseForSeveralCallsOnlyIfTheyAreAtMostOnceCalls() {
     String group = groupOfThree();
     jdbc.update("UPDATE transactional_inbox_call SET at_most_once = false");
 
@@ -427,7 +428,8 @@ class AtMostOnceTest extends TwinboxTest {
         IntStream.range(0, 300)
             .mapToObj(i -> message("{}", Map.of("outbox_id", "mail " + i), ""))
             .toList());
-    // Each of the two pods detects the outage after five calls. The eleventh call is a probe.
+    // Each of the two pods detects the outage after five failed calls. Wait for an eleventh call,
+    // with which a pod checks whether the service is back.
     eventually().until(() -> count("inbox_dead") > 10);
     respond(200, "sent");
     endOutage();

@@ -133,7 +133,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void eachPodMakes64CallsAtOnceWhichHoldNoDatabaseConnection() {
+  void aPodMakesManyCallsConcurrentlyWithoutHoldingDatabaseConnections() {
     provider.hold();
     long deliveries = pubSub.stats().deliveries();
     IntStream.range(0, 300).forEach(i -> invoice("INV-" + i));
@@ -151,7 +151,10 @@ class CallTest extends TwinboxTest {
     assertThat(calls).isEqualTo(2 * 64);
   }
 
-  /** Claiming a stored message uses up an attempt, so a pod must not claim messages in advance. */
+  /**
+   * Claiming a stored message uses up one of its attempts. So a pod must claim a message only when
+   * it can start on it right away.
+   */
   @Test
   void aPodClaimsOnlyAsManyStoredMessagesAsItCanProcessAtOnce() {
     provider.hold();
@@ -194,7 +197,10 @@ class CallTest extends TwinboxTest {
     awaitCharges(400);
   }
 
-  /** Duplicates make no call, so if they waited, they would never notice the end of an outage. */
+  /**
+   * Duplicates must not wait for the provider to recover. Only a successful call shows that it has
+   * recovered, and duplicates make no calls, so their wait would not end.
+   */
   @Test
   void duplicatesAreAcknowledgedWhileTheProviderIsUnavailable() {
     invoice("INV-1");
@@ -223,7 +229,8 @@ class CallTest extends TwinboxTest {
     eventually().until(() -> count("inbox_message WHERE state = 'held back'") == 50);
     IntStream.range(0, 300).forEach(i -> invoice("BAD-" + i));
 
-    // New invoices would wait for minutes if the failures had slowed calls to one a second.
+    // The failing invoices must not be mistaken for an outage of the provider. Twinbox would then
+    // make only one call per second, and these valid invoices would wait for minutes.
     for (int i = 1; i <= 3; i++) {
       invoice("INV-" + i);
       int charges = i;

@@ -30,7 +30,7 @@ class CallThrottleTest {
   private String host = "provider";
   private String orderingKey;
 
-  /** Begins a call with a ready-made permit, without waiting for the rate limit. */
+  /** Begins a call to the external service at once, bypassing the rate limit. */
   private Permit call() {
     Permit permit = throttle.new Permit(false);
     permit.beginCall();
@@ -73,7 +73,7 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 401, 403, 500, 503})
-  void ifAllCallsFailTheRateDropsToAboutOnePerSecondAndNoMessageUsesUpAttempts(int status) {
+  void ifAllCallsFailTheySlowToAboutOnePerSecondAndDoNotCountTowardsTheRetryLimit(int status) {
     assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
     assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
 
@@ -97,11 +97,12 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void only26AtMostOnceCallsAreAttemptedDuringAnHourOfUnknownOutcomes(boolean outage) {
+  void fewAtMostOnceCallsAreAttemptedWhileEveryCallEndsWithAnUnknownOutcome(boolean outage) {
     throttle = new CallThrottle(() -> now, true);
     int calls = 0;
     for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
-      // Simulate a poll for stored messages that finds none and returns its permit.
+      // Simulate the poll for stored messages. It takes a permit from the rate limiter, finds no
+      // message, and gives the permit back.
       Optional.ofNullable(throttle.tryAcquire(true)).ifPresent(Permit::release);
       for (; calls < 1_000 && throttle.tryAcquire(false) != null; calls++) {
         outcomeIsUnknown(outage);
@@ -155,7 +156,7 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 429, 503})
-  void retryAfterPausesTheHostOnlyWhenSeveralOrderingKeysGetIt(int status) {
+  void aRetryAfterHeaderPausesAllCallsToAHostOnlyIfUnrelatedMessagesReceiveIt(int status) {
     orderingKey = "one tenant";
     IntStream.range(0, 4).forEach(i -> fails("event " + i, null, status, 900));
     assertThat(turns(1, () -> {})).isEqualTo(1_000);
@@ -192,7 +193,7 @@ class CallThrottleTest {
   }
 
   @Test
-  void messagesThatAlwaysGet429StopSlowingDownOthersOnceOneSucceeds() {
+  void aFewAlwaysRateLimitedMessagesDoNotSlowDownCallsThatSucceed() {
     Instant quiet = now;
     IntStream.range(0, 60).forEach(i -> fails("limited " + i % 6, quiet, 429, 0));
     assertThat(turns(2, this::succeeds)).isBetween(1, 2);
@@ -203,7 +204,7 @@ class CallThrottleTest {
   }
 
   @Test
-  void podsTogetherNeverExceedTheLimitInAnySecond() {
+  void podsTogetherNeverExceedTheConfiguredRequestsPerSecond() {
     List<CallThrottle> pods =
         List.of(throttle, new CallThrottle(() -> now), new CallThrottle(() -> now));
     pods.forEach(pod -> pod.share(5, pods.size(), pods.indexOf(pod)));

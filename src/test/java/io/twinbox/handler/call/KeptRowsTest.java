@@ -109,7 +109,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void eachItemReusesItsOwnLookupRowsWhenARetryIteratesOverAShorterList() {
+  void aRetriedLoopReusesEachItemsSavedQueryResultEvenIfTheListHasShrunk() {
     listShrinksAfterBFails();
 
     send("list first");
@@ -119,7 +119,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRetryBecomesADeadLetterIfItsLookupParametersChangeWithoutAPrecedingGetRequest() {
+  void aRetriedCallBecomesADeadLetterIfItsSqlParametersChangeUnexpectedly() {
     listShrinksAfterBFails();
 
     send("search first");
@@ -143,7 +143,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aLookupThatFoundNoRowAfterASuccessfulChargeRunsAgainInAReplay() {
+  void aReplayRepeatsAQueryThatFoundNoRowWithoutDuplicatingTheChargeBeforeIt() {
     jdbc.execute("DELETE FROM seller");
     send("charge first");
     assertThat(deadLetter()).contains("inbox-replay repeats it with the same key");
@@ -155,7 +155,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void theLookupForARefusedRequestRunsAgainAlthoughAnEarlierRequestHasSucceeded() {
+  void aReplayRebuildsARefusedRequestFromFreshDataEvenIfAnEarlierRequestSucceeded() {
     jdbc.execute("UPDATE seller SET account = 'closed'");
     provider.answerWith(request -> isToClosedAccount(request) ? new Answer(400, "") : null);
     send("charge first");
@@ -169,7 +169,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void lookupRowsAreReusedAfterAnUnknownOutcomeEvenIfALaterAttemptIsRefused() {
+  void onceARequestMayHaveSucceededAllItsRetriesReuseTheOriginalQueryResults() {
     provider.answerWith(
         request ->
             switch (transfers().size()) {
@@ -187,7 +187,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWithLookupRowsSavedByAnOlderVersionBecomesADeadLetter() {
+  void aCallWhoseQueryResultsWereSavedByAnOlderVersionBecomesADeadLetter() {
     provider.answerWith(request -> new Answer(400, ""));
     send("transfer");
     deadLetter();

@@ -126,7 +126,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aCallInFlightHoldsNoTransactionAndADuplicateDeliveryReusesItsLookupRows() {
+  void aDuplicateDeliveryReusesTheQueryResultsOfTheCallThatIsStillRunning() {
     provider.hold();
     collect();
     eventually().until(() -> provider.requests().size() >= 1);
@@ -172,8 +172,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aLookupOnALockedTableIsRetriedWithoutUsingAnAttemptEvenIfTheRouteCatchesTheError()
-      throws SQLException {
+  void aCallWhoseQueryHitsALockedTableIsRetriedEvenIfTheRouteCatchesTheError() throws SQLException {
     try (Connection migration = dataSource(databaseUrl).getConnection();
         Statement statement = migration.createStatement()) {
       statement.execute("BEGIN; LOCK debt");

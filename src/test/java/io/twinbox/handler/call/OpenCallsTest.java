@@ -122,7 +122,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void theFinalErrorOfACallSurvivesReplaysUntilTheCallIsMarkedAsNeverMade() {
+  void aFailedAtMostOnceCallStaysFailedUntilAnOperatorMarksItAsNeverMade() {
     repeatCall(Duration.ZERO);
     store("mail", 1, 1, "infinity");
     end("mail", begin("mail"), false);
@@ -143,7 +143,7 @@ class OpenCallsTest extends TwinboxTest {
         "An earlier request has succeeded. The service answered 429. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made",
         "The service answered 400. An earlier request of this call has succeeded. inbox-replay repeats it with the same key, which is safe, but call-never-made would have it carried out again"
       })
-  void aCallThatPartlySucceededInAnOlderVersionGetsANewKeyOnlyFromCallStartOver(String error) {
+  void aCallThatAnOlderVersionLeftHalfDoneCanBeRestartedButNotMarkedAsNeverMade(String error) {
     store("partly", 1, 1, "infinity");
     store("other", 1, 1, "infinity");
     end("partly", begin("partly"), false);
@@ -184,7 +184,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void lookupRowsAreKeptUntilAnOperatorMarksTheCallAsNeverMade() {
+  void retriesOfACallReuseItsQueryResultsUntilAnOperatorMarksItAsNeverMade() {
     long id = store("E1", 10, 10, "infinity");
     CallRecord first = begin("E1");
     CallRecord concurrent = begin("E1");
@@ -207,7 +207,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void ifTwoAttemptsSaveDifferentLookupRowsConcurrentlyOneFails() throws SQLException {
+  void ifTwoAttemptsOfACallSaveDifferentQueryResultsConcurrentlyOneFails() throws SQLException {
     List<CallRecord> attempts = List.of(begin("E1"), begin("E1"));
     List<CompletableFuture<Boolean>> kept = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
@@ -238,7 +238,8 @@ class OpenCallsTest extends TwinboxTest {
     List<CompletableFuture<CallRecord>> deliveries = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
         Statement statement = gate.createStatement()) {
-      // Lock the call's row, so that both deliveries take their snapshots before either proceeds.
+      // Force a race between two deliveries of the same message. Locking the call's row makes both
+      // start their SQL statements before either can see the other's change.
       statement.execute("BEGIN; SELECT call_prevent('ledger', 'E1')");
       for (int i = 0; i < 2; i++) {
         deliveries.add(
@@ -256,8 +257,8 @@ class OpenCallsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"read committed", "serializable"})
-  void aDeliveryThatWaitsForTheCommitOfAnotherMakesNoSecondCall(String isolation)
-      throws SQLException {
+  void aDuplicateThatArrivesWhileTheOriginalMessageIsBeingCommittedMakesNoSecondCall(
+      String isolation) throws SQLException {
     repeatCall(Duration.ZERO);
     jdbc.execute(
         "ALTER DATABASE %s SET default_transaction_isolation TO '%s'"
@@ -324,7 +325,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void changedRouteFilesAreDetectedOnlyIfAnUnfinishedCallAndItsRetryBothHaveAFileHash() {
+  void retryingAnUnfinishedCallDetectsThatItsRouteFilesWereEdited() {
     end("unknown", begin("unknown", "first"), false);
     end("refused", begin("refused", "first"), true);
     end("of 0.5.0", begin("of 0.5.0"), false);

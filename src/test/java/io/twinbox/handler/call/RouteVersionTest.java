@@ -61,8 +61,7 @@ class RouteVersionTest {
   }
 
   @Test
-  void editingACallsTemplatesSubroutesOrJarsChangesTheFileHashButNotTheRouteHash()
-      throws Exception {
+  void theFilesThatACallRouteUsesAreHashedSeparatelyFromTheRouteItself() throws Exception {
     String route = "- from: {uri: 'direct:%s', steps: [%s]}";
     String mail =
         "setBody: {simple: 'resource:file:{{twinbox.topic-dir}}/mail.html'}, to: 'sql:file:{{twinbox.topic-dir}}/find.sql'";
@@ -94,8 +93,9 @@ class RouteVersionTest {
   }
 
   /**
-   * Version 0.6.0 did not escape a form that is built in a variable. An idempotency key that is
-   * derived from the form may differ now, so the route's version must differ too.
+   * A form body that is built in a variable is now escaped, which Twinbox 0.6.0 did not do. An
+   * idempotency key that is computed from that body can therefore change with the upgrade. So the
+   * route's hash must change too, as if the route had been edited.
    */
   @ParameterizedTest
   @CsvSource({
@@ -103,7 +103,7 @@ class RouteVersionTest {
     "'${hash(${variable.form})}', false",
     "'${body[id]}', false"
   })
-  void aCallThatDerivesItsIdempotencyKeyFromTheBodyHasADifferentHashThanInRelease060(
+  void aRouteCountsAsChangedIfATwinboxUpgradeMayHaveChangedItsIdempotencyKeys(
       String key, boolean differs) throws Exception {
     String route =
         """

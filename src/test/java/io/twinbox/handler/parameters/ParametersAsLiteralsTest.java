@@ -231,7 +231,7 @@ class ParametersAsLiteralsTest {
           int             | text     | UPDATE t SET c = ? RETURNING c
           int             | numeric  | UPDATE t SET c = ? * 19 / 100 RETURNING c
           """)
-  void parametersMatchLiteralsAfterSelectedChangesOfAColumnType(
+  void aParameterStillGivesTheSameResultAsALiteralAfterItsColumnChangesType(
       String before, String after, String statement) throws SQLException {
     Comparison comparison = new Comparison(new Random(1), true);
     comparison.across(named(before), named(after), statement);
@@ -291,7 +291,8 @@ class ParametersAsLiteralsTest {
               !fits
                   || justChanged
                   || expected.startsWith(REJECTED)
-                  // A polymorphic function needs a CAST, and a list in IN needs :#in.
+                  // Two more cases may be rejected. A parameter of the polymorphic function same()
+                  // needs a CAST, and a list inside IN (...) needs Camel's :#in syntax.
                   || statement.contains("same(")
                   || statement.contains("IN (?, ?)") && value instanceof List;
           if (rejected && mayBeRejected) {
@@ -322,7 +323,10 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /** Returns whether add-a-topic.md allows binding the old type just after a column changes. */
+  /**
+   * Returns whether Twinbox may briefly keep using a column's old type for parameters after the
+   * column's type has changed. docs/add-a-topic.md lists the cases.
+   */
   private static boolean mayKeepOldType(Type before, Type after) {
     String exact = "numeric.*|.*Amount.|float8|real|date|.*day|uuid|bool";
     return before.isArray() != after.isArray()
@@ -360,7 +364,10 @@ class ParametersAsLiteralsTest {
     assertThat(errors).isPositive();
   }
 
-  /** Wraps the statement to count the binder's own queries, and its rollbacks after errors. */
+  /**
+   * Wraps the statement to count the extra queries that Twinbox runs while it binds parameters, and
+   * how often it rolls back after an error.
+   */
   private PreparedStatement counting(PreparedStatement prepared) {
     ProxyFactory connection = new ProxyFactory(database);
     connection.addAdvice(
@@ -381,7 +388,7 @@ class ParametersAsLiteralsTest {
   }
 
   @Test
-  void parameterTypesAreProbedAgainOnlyForATenantWithDifferentColumnTypes() throws SQLException {
+  void cachedParameterTypesAreSharedOnlyByTenantsWithTheSameColumnTypes() throws SQLException {
     for (String tenant : List.of("a (c int)", "b (c int)", "c (c numeric(3, 1))")) {
       commit(tenant.replaceFirst("(.) (.*)", "CREATE SCHEMA $1 CREATE TABLE stock $2"));
     }
@@ -395,7 +402,7 @@ class ParametersAsLiteralsTest {
   }
 
   private String asTenant(String schema, String statement) throws SQLException {
-    // The schema stays selected until withParameter rolls back.
+    // There is no need to reset the schema, because withParameter() ends with a rollback.
     database.setSchema(schema);
     return withParameter(binder, statement, 3);
   }
@@ -425,7 +432,8 @@ class ParametersAsLiteralsTest {
     try {
       String jdbc = binder.prepareQuery(sql, true, exchange);
       try (PreparedStatement prepared = database.prepareStatement(jdbc)) {
-        // Prepare on the server at once, not on the fifth use, so the inferred types stay fixed.
+        // Use a server-side prepared statement from the first execution, instead of the fifth.
+        // PostgreSQL then keeps the parameter types that it has inferred.
         prepared.unwrap(PGStatement.class).setPrepareThreshold(1);
         binder.populateStatement(
             counting(prepared), binder.createPopulateIterator(sql, jdbc, 1, exchange, body), 1);
@@ -466,7 +474,8 @@ class ParametersAsLiteralsTest {
       } else {
         literal = cast(literal(value, type, notation), cast);
       }
-      // As add-a-topic.md documents, integer division is used only for an integer column.
+      // Twinbox divides a parameter as a decimal unless the column has an integer type
+      // (docs/add-a-topic.md). Cast the literal, so that it is divided in the same way.
       if (statement.contains("/") && !type.isInteger()) {
         literal = cast(literal, "numeric");
       }

@@ -183,7 +183,7 @@ class CallRouteTest extends CallRouteFixture {
         "Request already in progress.",
         "There's another request currently being processed for this ID."
       })
-  void aConflictThatSaysInProgressIsRetriedEvenIfTheRouteAccepts409(String body) {
+  void a409SayingThatTheRequestIsStillInProgressIsRetriedEvenIfTheRouteAccepts409(String body) {
     provider.answerWith(request -> new Answer(409, body));
     assertThat(failure(CHARGE + "?okStatusCodeRange=200-299,409", true))
         .returns(true, CallException::isOutage)
@@ -212,7 +212,7 @@ class CallRouteTest extends CallRouteFixture {
     "409, idempotent_creation_conflict, true",
     "422, DUPLICATE_REQUEST_ID, true"
   })
-  void aRefusedCallCountsAsNotMadeUnlessTheResponseSuggestsADuplicateOrASuccess(
+  void aRejectedRequestIsAssumedToHaveHadNoEffectUnlessTheResponseSuggestsOtherwise(
       int status, String body, boolean effective) {
     provider.answerWith(request -> new Answer(status, body, Map.of("Location", "/charges/1")));
     assertThat(failure(CHARGE))
@@ -233,7 +233,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRefusedCallCountsAsNotMadeAfterASuccessfulGetButNotAfterASuccessfulPost() {
+  void aFailedCallMayHaveHadAnEffectIfItsEarlierRequestWasAPostRatherThanAGet() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
     String second = "\n- to: PROVIDER/second";
     assertThat(failure(CHARGE + "?httpMethod=GET" + second).mayHaveBeenMade()).isFalse();
@@ -281,7 +281,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void withoutACacheAllCallsOfAProcessCanFetchAnOauth2TokenAtOnce() {
+  void concurrentCallsThatEachFetchAnOauth2TokenDoNotRunOutOfHttpConnections() {
     load(CHARGE + oauth2().replace("=true", "=false"));
     provider.answerWith(
         request ->
@@ -329,7 +329,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void theOauth2SecretIsNotUrlEncodedInBasicAuthenticationAndA401SuggestsBodyAuthentication() {
+  void ifOauth2BasicAuthenticationFailsTheErrorSuggestsSendingTheSecretInTheBody() {
     provider.answerWith(request -> new Answer(401, "{\"error\": \"invalid_client\"}"));
 
     assertThat(failure(CHARGE + oauth2() + "&oauth2Scope=refused"))

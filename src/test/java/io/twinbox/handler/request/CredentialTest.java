@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a credential in an SQL {@code outputHeader} is sent, but no step can read it. */
+/**
+ * Tests credentials that a call route reads from the database with the option {@code outputHeader}.
+ * They are sent as HTTP headers, but no step of the route can read them.
+ */
 class CredentialTest extends CallRouteFixture {
 
   private static final String LOOKUP = "- to: sql:SELECT status FROM invoice?outputHeader=status\n";
@@ -56,7 +59,7 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyAStepThatCertainlyReadsACredentialFailsAStrictCheck() {
+  void aStrictCheckFailsIfARouteDefinitelyReadsACredentialButNotIfItOnlyMight() {
     String read = "- setBody: {header: status}\n";
     assertThat(load(LOOKUP + read + CHARGE)).singleElement().returns(false, Finding::isNote);
     assertThat(load(read + LOOKUP + "- setHeader: {name: status, constant: 1}\n" + read + CHARGE))

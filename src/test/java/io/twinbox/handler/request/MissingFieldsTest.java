@@ -63,7 +63,7 @@ class MissingFieldsTest extends CallRouteFixture {
   }
 
   @Test
-  void conditionsLogsDefaultsAndTheResultMayReadAMissingField() {
+  void readingAMissingFieldIsAllowedIfItHasADefaultOrIsNotSentInARequest() {
     call(
         PARSE
             + """

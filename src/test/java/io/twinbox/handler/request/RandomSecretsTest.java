@@ -57,7 +57,10 @@ class RandomSecretsTest extends CallRouteFixture {
     Files.writeString(topicDir.resolve("body.json"), "{\"a\": \"{{provider.password}}\"}");
   }
 
-  /** Returns two secrets per seed: one with all characters, and one with a single special token. */
+  /**
+   * Returns two random secrets per seed. One contains every printable ASCII character. The other is
+   * plain text, except for one special character or character sequence.
+   */
   private static List<String> secrets(String steps) {
     List<String> parts = new ArrayList<>(SYNTAX);
     IntStream.rangeClosed(' ', '~').mapToObj(Character::toString).forEach(parts::add);
@@ -166,7 +169,7 @@ class RandomSecretsTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"hush${no.such}", "hush{{no.such}}", "hush${shop.path}"})
-  void aReferenceThatCannotBeResolvedIsReportedWithoutTheValue(String value) {
+  void theErrorForAnUnresolvedPlaceholderInASettingDoesNotRevealTheSettingsValue(String value) {
     variables.put("SHOP_PATH", value);
     assertThatThrownBy(() -> load("- to: PROVIDER/{{shop.path}}"))
         .hasMessageContaining("shop.path")
@@ -181,7 +184,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void anIdempotencyKeyKeepsTheLineBreakOfASetting() {
+  void aSettingsTrailingLineBreakIsNotTrimmedWhenItIsUsedInAnIdempotencyKey() {
     variables.put("SHOP_NAME", "a\n");
     call("- setHeader: {name: Idempotency-Key, simple: '{{shop.name}}/1'}\n" + CHARGE, Map.of());
     assertThat(request().key()).isEqualTo("afa7b903ce41d5d245d7ac3f7a742744");
@@ -215,7 +218,8 @@ class RandomSecretsTest extends CallRouteFixture {
     variables.put("PROVIDER_PASSWORD", secret);
     camel.getEndpointRegistry().clear();
     provider.reset();
-    // Close each connection: every secret gets a new client, and the provider limits idle ones.
+    // Make the mock provider close each connection. Every secret gets a new HTTP client, and their
+    // idle connections would otherwise exceed the provider's limit.
     provider.answerWith(
         request ->
             request.path().endsWith("/proxied")

@@ -195,7 +195,10 @@ class RandomTemplatesTest extends CallRouteFixture {
     };
   }
 
-  /** Returns, at random, the template itself or an expression that reads a stored copy of it. */
+  /**
+   * Chooses at random whether the template is used inline, or is first evaluated into a variable or
+   * similar. Returns the text to use in its place.
+   */
   private String keep(String template) throws IOException {
     return random.nextBoolean() ? template : store(template);
   }

@@ -114,7 +114,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void inAMapBodyConstantsAreStringsAndMissingFieldsAreNull() {
+  void aJsonBodyBuiltWithTheMapFunctionHasStringsForConstantsAndNullForMissingFields() {
     String body =
         "- setBody:\n    simple: ${map(a,1,b,'x, y',c,${body[none]},d,%s,e,%s)}\n"
             .formatted(recipe("${long:val(3)}"), recipe("${minorUnits(${body[total]}, 2)}"));
@@ -263,7 +263,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void idempotencyKeysStayDistinctInHeadersAndValidHeaderValuesAreSentUnchanged() {
+  void idempotencyKeysWithSpecialCharactersStayDistinctWhenEncodedAsHttpHeaders() {
     load(
         step("setHeader: {name: PayPal-Request-Id, simple: \"${header.Idempotency-Key}\"}")
             + step("setHeader: {name: X-Type, simple: \"${header.type}\"}")
@@ -500,7 +500,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRequestThatSeemsToExpectThePreviousResponseOrPathGetsAWarning() {
+  void aRouteGetsAWarningIfItAssumesThatARequestInheritsThePreviousResponseOrPath() {
     String lookup = "- to: PROVIDER/customers?httpMethod=GET\n";
     assertThat(load(lookup + CHARGE))
         .singleElement()

@@ -148,7 +148,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void valuesInJsonAreEscapedInAHeaderButNotInTheIdempotencyKey() {
+  void valuesInsertedIntoAJsonHeaderAreEscapedUnlessTheHeaderIsTheIdempotencyKey() {
     Request request =
         send(
             "a := {\"a\": \"$V\"} ;; X-Arg := {\"a\": \"$V\"} ;; Idempotency-Key := $A ;; body := $A",
@@ -173,7 +173,7 @@ class RequestValuesTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"body := {\"a\": \"$V\"}", "a := {\"a\": \"$V\"} ;; body := $A"})
-  void aNumberKeepsItsScientificNotationInABodyThatTheIdempotencyKeyIsDerivedFrom(String steps) {
+  void anIdempotencyKeyBuiltFromTheRequestBodyKeepsNumbersInScientificNotation(String steps) {
     assertThat(send(steps + " ;; Idempotency-Key := k/${body}", "0.00000025").key())
         .isEqualTo("k/{\"a\": \"2.5E-7\"}");
   }

@@ -31,8 +31,8 @@ class TemplateTest extends CallRouteFixture {
   private static final String ESCAPED = "Müller &amp; Söhne &lt;&quot;Einkauf&quot;&gt;\\";
 
   /**
-   * Runs the comma-separated steps twice, with the placeholder TEXT as the inline template and as a
-   * reference to its file. Asserts that both requests are equal, and returns the request.
+   * Asserts that a template produces the same request inline as from a file, and returns that
+   * request. The word TEXT in {@code steps} marks where the template goes.
    */
   private Request send(String steps, String template, String value) throws IOException {
     payload = JSON.writeValueAsString(Map.of("v", value));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LocalProviderTest {
 
   @Test
-  void anUnknownPathAcceptsAFormAndRejectsXmlWithAnExplanation() throws Exception {
+  void theFakeProviderAcceptsFormDataAndRejectsXmlWithAnExplanation() throws Exception {
     try (LocalProvider provider = new LocalProvider(0)) {
       assertThat(post(provider, "application/x-www-form-urlencoded", "amount=1250&destination=a"))
           .contains("charge-1");

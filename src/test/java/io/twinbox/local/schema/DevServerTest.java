@@ -126,7 +126,7 @@ class DevServerTest extends ProjectWithSchema {
   }
 
   @Test
-  void theLastOfTwoRunsDropsTheRolesThatTheyShare() throws IOException {
+  void databaseRolesSharedByTwoLocalRunsAreDroppedOnlyWhenBothHaveEnded() throws IOException {
     tables("CREATE TABLE line (item text); GRANT SELECT ON line TO stranger");
     try (ThrowawayServer last = new ThrowawayServer(postgres.psqlUrl(), true)) {
       ThrowawayDatabase inUse;

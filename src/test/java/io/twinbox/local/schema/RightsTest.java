@@ -140,8 +140,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void checkAdvisesOutboxCancelOverOutboxDiscardAndATestCanExpectTheCancellation()
-      throws IOException {
+  void aHandlerMayCancelAnEventButTheCheckCommandWarnsIfItDiscardsOne() throws IOException {
     file("business-grants.sql", INSERT);
     file(
         "store.sql",
