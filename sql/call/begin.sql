@@ -1,11 +1,11 @@
 -- Records the start of a message's call, and returns what is known about earlier attempts. Returns no row while the database is on hold.
 WITH attempt AS MATERIALIZED (
   SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
-         -- If version 0.5.0 ran this call's SQL lookups, a retry could send a different request, because that version did not save their
-         -- parameters and built requests differently. So treat the call as if its route had changed.
+         -- Twinbox 0.5.0 built requests from SQL lookups differently, and did not save their parameters. A retry of a call that it began could
+         -- therefore send a different request. Prevent that retry by reporting the route as changed.
          route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
-         -- call_begin sets the column at_most_once if repeat-call is 0s, but this statement still sees the row from before that write. So
-         -- check the setting as well as the column.
+         -- The setting repeat-call=0s means that the call must not be repeated. call_begin records that in at_most_once, but its write is not
+         -- visible within this statement, so check the setting too.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
          final_error, partly_done, call_doubt_reason(doubt) AS doubt
   FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))

@@ -1,6 +1,5 @@
--- Saves the results of a call's SQL lookups before they are used, so that a retry uses the same values. Changes nothing if another attempt
--- has saved different results. Also changes nothing if another attempt has finished first, because the lookups may then have read what this
--- message's handler wrote.
+-- Saves the rows that a call has looked up, so that a retry sends the same request. Does nothing if a concurrent attempt has saved different
+-- rows. Also does nothing if such an attempt has finished, because the rows could then include this message's own changes.
 UPDATE transactional_inbox_call
 SET kept_rows = coalesce(kept_rows, '{}') || (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', coalesce(CAST(kept_rows -> name -> 'uses' AS int), 0) + 1))

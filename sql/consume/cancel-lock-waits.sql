@@ -12,8 +12,7 @@ staying AS (
   FROM waiting
   WHERE may_stay
     AND waited < :lockTimeout * interval '1 millisecond'
-    -- Never extend the wait of a deadlocked statement. PostgreSQL would raise a deadlock error, which a function in the handler could catch
-    -- and ignore.
+    -- Cancel a deadlocked statement early. Otherwise PostgreSQL raises a deadlock error, which the handler's SQL could catch and ignore.
     AND NOT EXISTS (SELECT FROM unnest(blockers) AS blocker WHERE pid = ANY (pg_blocking_pids(blocker)))
   ORDER BY waited DESC
   LIMIT 1

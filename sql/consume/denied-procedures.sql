@@ -1,4 +1,4 @@
--- Returns an error for each given procedure of which the user may execute no overload. EXPLAIN cannot check a CALL statement.
+-- Returns an error for each given procedure that the user may not execute. This is needed because EXPLAIN cannot check a CALL.
 SELECT 'permission denied for procedure ' || proname
 FROM unnest(CAST(? AS text[])) AS written, parse_ident(written, false) AS name, pg_proc AS p
 WHERE prokind = 'p' AND proname = name[cardinality(name)]

@@ -1,11 +1,10 @@
--- Records why an attempt to apply a stored message failed, and when to retry it. Runs after the handler's rollback.
--- Usually take.sql has already counted the attempt. Only a first attempt that take-stored.sql began is not counted yet, so the count is
--- raised to at least 1.
+-- Records why applying a stored message failed, and when to retry it. Runs after the handler's rollback. Attempts are counted when they begin,
+-- except for first attempts begun by take-stored.sql, which are counted here.
 UPDATE transactional_inbox_dead_letter
 SET attempts = CASE
                  WHEN :#attempts > 0 THEN greatest(attempts, 1)
-                 -- This kind of failure does not use up an attempt, so take back the attempt that was counted in advance. Also leave at
-                 -- least one attempt, so that a replayed dead letter, which had none left, is retried too.
+                 -- This failure does not count towards max-attempts, so undo the increment that was made before the attempt. Keep the count
+                 -- below the maximum, so that a replayed dead letter is retried too.
                  ELSE least(greatest(attempts, 1), CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
                END,
     failures = least(failures + 1, :#maxFailures),
@@ -17,8 +16,8 @@ SET attempts = CASE
                  THEN 'infinity'
                ELSE greatest(inbox_next_attempt(least(failures + 1, :#maxFailures)), now() + :#minPause * interval '1 millisecond')
              END,
-    -- key_assigned lets an operator correct a message key that was assigned by hand. It is cleared during an attempt, so put its old value
-    -- back.
+    -- Starting the attempt cleared the flag key_assigned. Restore it, so that an operator can still correct a manually assigned message
+    -- key.
     key_assigned = :#keyAssigned
 WHERE id = :#id
   AND discarded_at IS NULL

@@ -5,8 +5,8 @@ WITH counted_by_earlier_versions AS (
     AND idempotency_key = CAST(:#key AS text)
 ),
 earlier AS (
-  -- The new message waits for the previous stored message of its ordering key, and is woken by the transaction that deletes that one. Lock
-  -- the previous message, so that it cannot be deleted before the new one is visible. Skip it if it is already being deleted.
+  -- Deleting a stored message makes the next one with its ordering key due. So lock the previous message until the new one is committed, or the
+  -- new one would be missed. Skip a message that is already being deleted.
   SELECT id
   FROM transactional_inbox_dead_letter
   WHERE consumer = :#${properties:twinbox.consumer}

@@ -14,6 +14,6 @@ RETURNING
     FROM transactional_inbox_call
     WHERE consumer = i.consumer
       AND idempotency_key = i.idempotency_key) AS has_leftovers,
-  -- Turn lock_timeout off, because a handler's function could catch the error and skip its work. cancel-lock-waits.sql limits lock waits
-  -- instead.
+  -- Turn lock_timeout off, because an SQL function in the handler could catch the timeout, and the message would count as applied without
+  -- its effect. cancel-lock-waits.sql limits lock waits instead.
   set_config('lock_timeout', '0', true)

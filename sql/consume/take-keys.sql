@@ -1,4 +1,4 @@
--- Inserts the message keys of a batch into the inbox, like take-key.sql. Returns a row for each message that is not held back.
+-- Inserts a batch's message keys into the inbox, like take-key.sql. Returns a row for each message that need not wait for an earlier one.
 WITH message AS (
   SELECT key, position
   FROM unnest(:keys, :orderingKeys) WITH ORDINALITY AS m (key, ordering_key, position)

@@ -28,8 +28,8 @@ next AS (
     AND NOT key_assigned
   RETURNING *, set_config('twinbox.took_next_of', CAST(:id AS text), true)
 ),
--- This DELETE runs last, because no other CTE reads it. It also compares the message key, because a restore can lead to reused ids. It uses
--- num_nulls, because with IS NULL, PostgreSQL could scan a partial index instead of looking up the id.
+-- PostgreSQL runs this DELETE last, because no other CTE reads it. The id alone is not enough, because ids can be reused after a database
+-- restore. num_nulls replaces IS NULL, which could make PostgreSQL scan a partial index instead of looking up the id.
 stored AS (
   DELETE FROM transactional_inbox_dead_letter WHERE id = :id AND idempotency_key = :key AND num_nulls(discarded_at) = 1
 )

@@ -30,8 +30,8 @@ RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('share', ids, reason, ARRAY(SELECT answer FROM unnest(ids))) $$;
 
 -- ==== call_begin
--- Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no row if the message is
--- applied or discarded, duplicates a stored message that will be retried, or is held back by its ordering key.
+-- Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no row if no call is
+-- due, because the message is already applied, discarded, stored for a retry, or waiting behind an earlier message.
 
 -- Parameters and results of call_begin:
 --   waits_for      the ordering key whose stored messages hold this message back
@@ -78,8 +78,8 @@ BEGIN
     RETURN QUERY SELECT its_key, CAST(NULL AS text), now(), false, false, false, began;
     RETURN;
   END IF;
-  -- With repeat-call=0s, a call must never be made twice, so reject this attempt if an earlier one may have succeeded. Do not add the
-  -- rejected attempt to open_calls. The call can then still be made if the service turns out to have refused the earlier attempt.
+  -- With repeat-call=0s, a call must never be made twice, so block this attempt if an earlier one may have succeeded. A blocked attempt sends
+  -- nothing, so do not count it in open_calls. That would prevent a retry even if the earlier attempt turns out to have failed.
   UPDATE transactional_inbox_call
   SET at_most_once = true
   WHERE consumer = its_consumer
@@ -99,9 +99,9 @@ BEGIN
   SET called_at = CASE WHEN open_calls = 0 THEN now() ELSE called_at END,
       route_version = CASE
                         WHEN open_calls = 0 THEN its_route
-                        -- A call that Twinbox 0.3.0 began has no route_version. Assume that its route is unchanged, unless 0.3.0 built its
-                        -- idempotency key differently. It did so if several steps set the key, or if the message key has characters outside
-                        -- Latin-1.
+                        -- Twinbox 0.3.0 recorded no route_version, so assume that the route is unchanged. That is unsafe if several steps set
+                        -- the idempotency key, or if the message key is not Latin-1. In those cases, 0.3.0 sent a different idempotency key
+                        -- than a retry would send now.
                         WHEN route_version IS NULL AND one_suffix AND its_key ~ '^(?! )[ -~\u00A0-\u00FF]*(?<! )$' THEN its_route
                         ELSE coalesce(route_version, '0.3.0')
                       END,
@@ -157,10 +157,9 @@ BEGIN
     JOIN inbox_call AS m USING (id)
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c ON true
     WHERE allows && ARRAY[change, split_part(change, ':', 1)]
-      -- The repair 'share' gives many calls one response. It requires repeat-call=0s, because other calls, such as payments, each need
-      -- their own.
-      -- The repair 'resend' repeats a call that has a response. That response must contain the error text that the operator has given,
-      -- because any other response may mean success.
+      -- The repair 'share' gives many calls the same response. Allow it only for at-most-once calls (repeat-call=0s), because other calls, such
+      -- as payments, each need their own response. The repair 'resend' repeats a call that already has a response. Allow it only if that
+      -- response contains the error text that the operator gave, because any other response may mean success.
       AND CASE change WHEN 'share' THEN c.at_most_once WHEN 'resend' THEN strpos(c.answer, nullif(response, '')) > 0 ELSE true END
   LOOP
     IF was_made THEN
@@ -176,15 +175,15 @@ BEGIN
           doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF change = 'same-account' THEN
-      -- The operator has confirmed that the new settings use the same account at the service, so record them with the call. Leave the
-      -- call's outcome unknown, so that the other checks still apply. It is not repeated if it is too old or its files have changed.
+      -- The operator has confirmed that the new settings use the same account at the external service, so record them with the call. Its
+      -- outcome stays unknown, so Twinbox still refuses to repeat the call if it is too old or its route's files were edited.
       UPDATE transactional_inbox_call
       SET settings_version = (SELECT settings_version FROM transactional_inbox_consumer WHERE consumer = one.consumer),
           settings_changed = false
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF one.is_in_doubt THEN
-      -- A replay unblocks a call that a restore has put in doubt. The call may still have been made, so leave open_calls unchanged. Twinbox
-      -- then repeats the call only if the service still remembers its idempotency key.
+      -- The operator is replaying a message whose external call may have been made before a database restore. Unblock it, but keep its outcome
+      -- unknown (open_calls), so that the call is repeated only while the service still remembers its idempotency key.
       UPDATE transactional_inbox_call SET doubt = 'settled' WHERE consumer = one.consumer AND idempotency_key = one.key;
     END IF;
     UPDATE transactional_inbox_dead_letter SET replay = true, call_was_found = call_was_found OR was_made WHERE id = one.id;
@@ -203,8 +202,7 @@ $$;
 -- ==== call_doubt
 -- Blocks the calls of the given stored messages if they may have been made before a restore. Marks each call as in doubt, turns its message
 -- into a dead letter, and returns the number of messages.
--- The command restore passes true for the parameter "anew". This includes messages of any age, and calls that an operator has settled after
--- an earlier restore.
+-- The command `restore` sets "anew", to also block old messages, and calls that an operator has resolved after an earlier restore.
 
 CREATE OR REPLACE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
 RETURNS bigint
@@ -214,8 +212,8 @@ SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
 AS $$
-  -- new_consumer has a row if the consumer had done no work at the time of the backup. It may since have been given past events with
-  -- inbox-history, and told to skip their calls. The restore has erased any record of that.
+  -- Detect a consumer that had done no work when the backup was taken. An operator may since have told it to skip the calls for past events
+  -- (with `inbox-history`), and the restore has erased that decision.
   WITH new_consumer AS MATERIALIZED (
     SELECT
     FROM twinbox_restore
@@ -242,7 +240,7 @@ AS $$
     CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS stored
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS call ON true
     LEFT JOIN transactional_inbox_consumer AS recorded ON recorded.consumer = its_consumer
-    -- The column "since" is the earliest time at which the call may have been made, or NULL if the message is not in doubt.
+    -- Compute the earliest time at which the call may have been made. It is NULL if no database restore has put the call in doubt.
     CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, stored.attributes, known_at), CASE WHEN anew THEN known_at END)
                         FROM coalesce(stored.published_at, stored.last_dead_at) AS known_at OFFSET 0) AS doubt (since)
   ),
@@ -250,8 +248,8 @@ AS $$
     SELECT id, key, since, route_version, files_version,
            CASE
              WHEN may_have_had_another_id OR may_have_been_waived THEN 'unclear'
-             -- The value 'recent' means that the call can safely be repeated with its idempotency key. That never holds for a dead letter,
-             -- because an operator may have repeated its call with a new key after the backup.
+             -- Only a call marked 'recent' is safe to repeat with the same idempotency key. A dead letter's call is never marked 'recent',
+             -- because an operator may have repeated it with a new idempotency key after the backup was taken.
              WHEN is_dead_letter OR key_may_have_expired OR call_has_changed THEN 'old'
              ELSE 'recent'
            END AS doubt
@@ -260,8 +258,8 @@ AS $$
       AND can_be_marked
       AND NOT is_in_inbox
       AND NOT has_response
-      -- Skip a dead letter that was never attempted and has no call record. It is already blocked, and is checked again if an operator
-      -- replays it.
+      -- Do not mark a dead letter as in doubt if it has no recorded attempt or call. It runs only if an operator replays it, and this check is
+      -- repeated then.
       AND (NOT is_dead_letter OR was_attempted OR has_call)
   ),
   marked_calls AS (
@@ -272,10 +270,10 @@ AS $$
     DO UPDATE SET doubt = excluded.doubt,
                   called_at = least(call.called_at, excluded.called_at),
                   open_calls = call.open_calls + 1,
-                  -- If the backup shows the call as not made, clear its recorded settings. A retry after the backup may have succeeded with
-                  -- different settings.
+                  -- If the call had not been made at the time of the backup, forget which settings it used. It may have been made after the
+                  -- backup, with other settings.
                   settings_version = CASE WHEN call.open_calls > 0 THEN call.settings_version END,
-                  -- Attempts that were in flight at the time of the backup have ended, so a restore clears them.
+                  -- After a restore, clear the list of running attempts. It comes from the backup, so those attempts have long ended.
                   running = CASE WHEN anew THEN '{}' ELSE call.running END,
                   at_most_once = call.at_most_once OR excluded.at_most_once
   ),
@@ -304,8 +302,8 @@ AS $$
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
          || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
-  -- The export must include a call from before the first call in doubt, to prove that it reaches back far enough. Not every message makes a
-  -- call, so go back ten applied messages.
+  -- The external service's list of calls must include one from before the first call in doubt, to prove that the list starts early enough. Not
+  -- every message makes a call, so start ten applied messages earlier.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
                      ORDER BY created_at DESC LIMIT 10) AS earlier ON true
 $$;
@@ -334,8 +332,8 @@ LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  -- Return the time of the backup at the latest. If a publisher other than Twinbox sends an event again, the message has only the new
-  -- publish time, so its call may be older than it seems.
+  -- Never return a time after the backup, because a call may be older than its message suggests. This happens when a publisher other than Twinbox
+  -- resends an event. The message then shows only the new publish time.
   SELECT least(first, (SELECT min(backup) FROM twinbox_restore WHERE doubt_until >= first),
                       (SELECT max(backup) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days' AND first IS NULL))
   FROM (SELECT min(called_at)
@@ -383,7 +381,7 @@ END
 $$;
 
 -- ==== call_is_in_flight
--- Returns whether a process may be making a call right now. An attempt that has not ended counts for ten minutes.
+-- Returns whether a call to an external service may be in progress. An unfinished attempt is assumed to be over after ten minutes.
 
 CREATE OR REPLACE FUNCTION call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz)
 RETURNS boolean
@@ -402,7 +400,7 @@ LANGUAGE plpgsql
 SET enable_seqscan TO off
 AS $$
 BEGIN
-  -- Lock the call's row. If there is none, insert a row and delete it again, which also makes call_begin wait for this transaction.
+  -- Lock the call's row, so that call_begin waits for this transaction. If there is no row, inserting and deleting one has that effect too.
   INSERT INTO transactional_inbox_call (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
   ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey DO UPDATE SET answer = NULL WHERE false;
@@ -445,9 +443,9 @@ AS $$
 $$;
 
 -- ==== call_settings_changed
--- Returns whether a call's settings may have changed since an earlier attempt that may have succeeded. If they have not, records the
--- current settings with the call. Call this function after call_begin, in the same transaction.
--- Pass true for is_repeatable if all other checks allow a retry. Only then is the call marked as blocked by its settings.
+-- Returns whether a retry of a call might use different settings, such as another URL, than an earlier attempt that may have succeeded. If not,
+-- records the current settings. If so, marks the call as blocked by its settings, provided that is_repeatable is true, which means that nothing
+-- else prevents the retry. Run this function after call_begin, in the same transaction.
 
 CREATE OR REPLACE FUNCTION call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean)
 RETURNS boolean
@@ -460,8 +458,8 @@ BEGIN
   SELECT CASE
            WHEN open_calls = 1 THEN false
            WHEN settings_version IS NOT NULL THEN settings_version <> its_settings
-           -- The call's row has no settings if it was written by a restore, by outbox-republish or by Twinbox 0.8.0. So check whether the
-           -- consumer's settings have changed since the call. Add two minutes, because pods with the old settings take time to stop.
+           -- A call that was recorded by a restore, by `outbox-republish` or by Twinbox 0.8.0 has no settings_version. So check whether the
+           -- consumer's settings have changed since the call. Allow two minutes for pods with the old settings to stop.
            ELSE EXISTS (SELECT FROM transactional_inbox_consumer
                         WHERE consumer = its_consumer AND (settings_version <> its_settings OR settings_changed_at + interval '2 minutes' >= called_at))
          END
@@ -477,8 +475,8 @@ END
 $$;
 
 -- ==== call_settle
--- Settles calls in doubt as not made, and retries their messages. Each call is then made with its old idempotency key, unless waive is true or
--- the call was already waived.
+-- Records that calls in doubt after a restore were not made, and retries their messages with the same idempotency keys. The retry skips the call
+-- if "waive" is true, or if the call was waived earlier.
 
 CREATE OR REPLACE FUNCTION call_settle(ids bigint[], waive boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
@@ -500,8 +498,8 @@ RETURNS text
 LANGUAGE sql
 STABLE
 RETURN CASE
-  -- Version 0.3.0 stored the service's response in the message's attributes. Every attempt reads it from there, so a repair cannot clear it
-  -- to repeat the call. Report it as 'in use', like a response that a running attempt is using.
+  -- Version 0.3.0 saved the service's response in the message's attributes, where a repair cannot delete it. So report the response as 'in
+  -- use', a state in which operators cannot repeat the call.
   WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
   WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
   WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
@@ -509,8 +507,8 @@ RETURN CASE
   WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
     WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
     WHEN c.partly_done THEN ', partly done'
-    -- Distinguish messages that were already failing at the time of the backup. An operator may since have repeated their calls with a new
-    -- idempotency key, which the restore has erased.
+    -- A call that was already failing in the backup gets its own state. An operator may have retried it with a new idempotency key, which the
+    -- restored database does not know.
     WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
     WHEN c.doubt = 'recent' THEN ', recent'
     WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'

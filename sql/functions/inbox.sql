@@ -156,14 +156,13 @@ AS $$
         reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
     WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
                           FROM unnest(keys) AS key))
-      -- Skip messages that have already been attempted, unless they have just come from Pub/Sub. Those may have failed only because the
-      -- database was being restored.
+      -- Skip messages that have been attempted before. New arrivals from Pub/Sub (are_fresh) are not skipped, because their attempt may have failed
+      -- only due to the database restore.
       AND (are_fresh OR attempts + failures = 0)
       AND inbox_has_random_id(attributes)
       AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
       AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL
-      -- Skip an event that is in this database's own outbox. That outbox was restored together with the inbox and still has the event, so
-      -- the event will not be emitted again under another id.
+      -- An event that is still in this database's outbox has survived the restore, so it will not be emitted again under another id. Skip it.
       AND outbox_origin(inbox_event_id(attributes)) IS NULL
     RETURNING id
   )
@@ -171,11 +170,11 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_ends
--- After a restore, a message that may already have been handled is "in doubt", and so are the events that its handler emits. This could go
--- on forever, as when each renewal schedules the next. Returns the cut-off time. A message that is due later no longer passes the doubt on.
+-- After a restore, a message that may be a repeat is marked as "in doubt", and events that its handler emits inherit the mark. Returns the
+-- due time after which messages stop passing the mark on. Otherwise, a chain of events such as monthly renewals would carry it forever.
 
--- A restore can set a chain of scheduled events, such as renewals, back by the time between the backup and the restore. So the cut-off is
--- that long after the restore. Add 35 days for events that are due on a calendar date, such as the end of a month.
+-- After a restore, recurring events such as renewals may be repeated for as long as the period that the restore has erased. Allow 35 more days
+-- for events that are due on a calendar date, such as the end of a month.
 CREATE OR REPLACE FUNCTION inbox_doubt_ends(since timestamptz, attributes json)
 RETURNS timestamptz
 LANGUAGE sql
@@ -186,8 +185,8 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_since
--- Returns the earliest time at which a message in doubt may have been handled, or NULL if it is not in doubt. A message is in doubt if its event
--- was emitted before the end of a restore, or has the attribute outbox_doubt.
+-- If a database restore may have erased the record that a message was handled, returns the earliest time at which it could have been handled.
+-- Otherwise returns NULL. This affects events that were emitted before the restore ended, or have the attribute outbox_doubt.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz)
 RETURNS timestamptz
@@ -203,8 +202,8 @@ END
 $$;
 
 -- ==== inbox_doubt_until
--- Returns when the latest restore ended. Events emitted before then are in doubt. The consumer may already have handled them. Returns NULL
--- if there was no restore, or if the consumer first started so much later that it cannot receive such events.
+-- Returns when the latest restore ended. The consumer may have handled earlier events without the restored database showing it. Returns NULL if
+-- there was no restore, or if those events had expired in Pub/Sub before the consumer first started.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_until(its_consumer text)
 RETURNS timestamptz
@@ -368,7 +367,7 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
--- Test the key with an insert, because only an insert waits for an uncommitted key. The row is deleted before anybody can see it.
+-- Try to insert the key, because a SELECT would miss an uncommitted insert of the same key. The row is deleted before the commit.
 BEGIN
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
@@ -399,7 +398,7 @@ $$;
 -- ==== inbox_knows
 -- Returns whether a consumer has received a message.
 
--- A waived call does not count as a received message, because a call can be waived before its message arrives.
+-- Ignore waived (skipped) calls. An operator can waive a call in advance, so its row does not prove that the message has arrived.
 CREATE OR REPLACE FUNCTION inbox_knows(its_consumer text, its_key text)
 RETURNS boolean
 LANGUAGE sql
@@ -551,10 +550,9 @@ END
 $$;
 
 -- ==== inbox_pass_on_doubt
--- If a message may already have been handled before a restore, the events that its handler emits may be duplicates too. This trigger has
--- them marked as in doubt, unless the message was due after the cut-off time from inbox_doubt_ends.
--- It fires when the stored message is deleted, just before the handler runs (a message in doubt is always stored first). It sets the
--- variable twinbox.doubt, which pubsub_outbox_enqueue adds to the attributes of each new event.
+-- A trigger that marks a handler's new events as possible duplicates if the handler may already have run for the same message before a restore.
+-- Messages that were due after inbox_doubt_ends are exempt. Affected messages are always stored first, and their row is deleted just before the
+-- handler runs. That deletion fires the trigger, which passes the mark to pubsub_outbox_enqueue in the variable twinbox.doubt.
 
 CREATE OR REPLACE FUNCTION inbox_pass_on_doubt()
 RETURNS trigger
@@ -573,14 +571,14 @@ BEGIN
   END IF;
   due := least(old.published_at, inbox_time(old.attributes, 'outbox_created_at'), now(),
                (SELECT created_at FROM pubsub_outbox WHERE id = inbox_event_id(old.attributes)));
-  -- If an operator has confirmed that this message's call was made, its handler may also have emitted events before the restore. So restart
-  -- the period in which follow-up events are in doubt, from the time when this message was due.
+  -- A confirmed call shows that the message was handled before the restore, so the events that its handler emits may be duplicates. In that
+  -- case, keep marking such events for longer, counting from when the message was due.
   ends := inbox_doubt_ends(greatest(since, CASE WHEN old.call_was_found THEN due END), old.attributes);
   IF due > ends THEN
     RETURN NULL;
   END IF;
-  -- A message that waits for an operator delays its follow-up events. They could then miss the cut-off time "ends", although they were
-  -- already emitted before the restore. So move the cut-off by the waiting time, less one day.
+  -- After a restore, follow-up events count as possible duplicates until the time "ends". If this message has waited for an operator, its follow-up
+  -- events are late and could escape that check. So extend "ends" by any waiting time beyond one day.
   ends := ends + greatest(now() - greatest(due, inbox_doubt_until(old.consumer)) - interval '1 day', '0');
   doubt := outbox_doubt(since);
   IF ends > inbox_doubt_ends(since, '{}') THEN
@@ -676,8 +674,8 @@ AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 -- that ends in "error" if error_like quotes an error text that a restore writes. Such a replay may also retry messages that the restore has
 -- blocked. Do not reword the phrases in the pattern (see ErrorProtocolTest).
 
--- The pattern has only phrases that are specific to the errors that a restore writes. An operator who filters by a common word, such as
--- "service" or "key", may mean another error, and must not unblock those messages by accident.
+-- Keep common words such as "service" or "key" out of the pattern. An operator might use them to replay messages with an unrelated error, and
+-- would then also replay the messages that a database restore has blocked.
 CREATE OR REPLACE FUNCTION inbox_replay_kind(error_like text, has_ids boolean)
 RETURNS text
 LANGUAGE sql
@@ -764,8 +762,8 @@ AS $$
         last_dead_at = now(),
         reason = CASE
                    WHEN l.reason LIKE 'Restored. The call %' THEN l.reason
-                   -- Never describe a dead letter's call as safe to repeat. After the backup, an operator may have discarded the message,
-                   -- or repeated the call with a new idempotency key.
+                   -- A restored dead letter's call is never safe to repeat. The restore may have erased an operator's decision to discard
+                   -- the message, or to repeat the call with a new idempotency key.
                    WHEN l.due_at = 'infinity' THEN 'Restored. The call may have been made: look at the service. Before that: ' || l.reason
                    WHEN d.called_at < now() - repeat_call THEN 'Restored. The call may have been made: look at the service'
                    ELSE 'Restored. The call is recent, so it can be repeated with its key'
@@ -795,8 +793,8 @@ AS $$
 $$;
 
 -- ==== inbox_store_history
--- Stores a topic's past events for a consumer, and records for each whether its call is waived. An event without a message_id is not published
--- yet, so it is not stored. Messages that came from Pub/Sub or have been attempted stay unchanged.
+-- Imports a topic's published events as stored messages of a consumer. Also records which events, published or not, must skip the call to
+-- the external service. Does not change messages that the consumer has already received from Pub/Sub or tried to apply.
 
 CREATE OR REPLACE FUNCTION inbox_store_history(its_consumer text, events jsonb, reason text)
 RETURNS bigint
@@ -825,8 +823,7 @@ BEGIN
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = e.key OFFSET 0)
     AND (l.id IS NULL
          OR e.message_id IS NOT NULL AND l.reason LIKE 'Restored%' AND l.attempts + l.failures = 0
-            -- Several events can have the same message key, but only one of them is stored as a message. Use the flag "waived" of that
-            -- event, and ignore the others.
+            -- If several events share a message key, only one is stored as a message. That event alone decides whether to skip the call.
             AND inbox_event_id(l.attributes) IS NOT DISTINCT FROM inbox_event_id(e.attributes));
 
   INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, waived)
@@ -915,7 +912,7 @@ BEGIN
   SET replay = false,
       attempts = attempts + 1,
       due_at = now() + (1 + random()) * interval '1 minute',
-      -- Forbid correcting an assigned message key during the attempt, because the message may be applied under that key.
+      -- From now on, an operator cannot change the message's key, because this attempt may record the key in the inbox.
       key_assigned = false
   WHERE id = ANY (due);
   RETURN QUERY
@@ -925,8 +922,8 @@ BEGIN
       SELECT id
       FROM (SELECT later.id,
                    sum(octet_length(later.payload)) OVER (ORDER BY later.id) AS bytes,
-                   -- Take the later messages of the ordering key, but stop at the first that has a due_at. That message is either a dead
-                   -- letter, or one that another process may claim.
+                   -- Also claim the messages that wait behind a claimed message. Stop at one with a due_at, because it is either a dead
+                   -- letter or free for another process to claim.
                    bool_and(later.due_at IS NULL) OVER (PARTITION BY first.id ORDER BY later.id) AS waits
             FROM transactional_inbox_dead_letter AS first
             CROSS JOIN LATERAL (
@@ -992,9 +989,9 @@ BEGIN
         AND discarded_at IS NULL
       ORDER BY id
       LIMIT 1
-      -- If another transaction is removing the next message, the lock waits, and then selects the message after it.
+      -- If another transaction is deleting the next message, this query waits for it to commit, and then selects the following message.
       FOR NO KEY UPDATE)
-    -- Change only a message that is held back. A message with a due_at is a dead letter, or already has its next attempt scheduled.
+    -- Make the next message due only if it was held back. One that has a due_at is a dead letter, or already has a retry scheduled.
     AND due_at IS NULL;
   RETURN NULL;
 END

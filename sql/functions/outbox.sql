@@ -2,9 +2,9 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== outbox_add_doubt
--- Returns an event's attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its restore.
+-- Adds the attribute outbox_doubt, which marks a possible duplicate, if the event was emitted between a backup and the end of its restore.
 
--- Compare created_at, which is when the event's transaction began. So an event whose transaction began during the restore gets outbox_doubt
+-- created_at is when the event's transaction began. So an event is marked as a possible duplicate if its transaction began during the restore,
 -- even if it commits much later.
 CREATE OR REPLACE FUNCTION outbox_add_doubt(attributes jsonb, created_at timestamptz)
 RETURNS jsonb
@@ -188,7 +188,7 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_doubt
--- Builds the attribute outbox_doubt, which says that an event may already have been published at the given time or later. Returns {} for NULL.
+-- Builds the attribute outbox_doubt, which warns that an event may have been published after the given time. NULL gives an empty object.
 
 CREATE OR REPLACE FUNCTION outbox_doubt(since timestamptz)
 RETURNS jsonb
@@ -229,7 +229,7 @@ BEGIN
   WITH deleted AS (
     DELETE FROM pubsub_outbox WHERE id = event RETURNING topic_name, source, payload_hash
   ),
-  -- Empty a rejected row instead of deleting it, because the next run of produce would store a deleted row again.
+  -- If `produce` rejected the event's BigQuery row, clear the saved copy. Do not delete it, or the next run would save it again.
   rejected AS (
     UPDATE produce_reject
     SET payload = NULL, attributes = NULL, ordering_key = NULL, reason = 'erased'
@@ -266,8 +266,8 @@ END
 $$;
 
 -- ==== outbox_events_of
--- Finds the events that have the given message keys, for a consumer that sets twinbox.consume.key. Looks among the erased events and, if
--- read_payloads is true, also scans the topic's payloads.
+-- Finds events by their custom message keys (twinbox.consume.key). The keys of erased events are on record. Other events are found only if
+-- read_payloads is true, because their keys have to be computed from all of the topic's payloads.
 
 CREATE OR REPLACE FUNCTION outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean)
 RETURNS TABLE (key text, event uuid)
@@ -398,7 +398,7 @@ BEGIN
   PERFORM set_config('twinbox.checked', 'on', true);
   FOR event IN SELECT * FROM pubsub_outbox_scheduled WHERE topic_name = topic AND due_at <= now() ORDER BY due_at, seq LOOP
     IF event.ordering_key IS NOT NULL THEN
-      -- Unlike =, IS NOT DISTINCT FROM keeps the planner from walking through all keys of the topic.
+      -- Compare topic_name with IS NOT DISTINCT FROM. With =, PostgreSQL could scan all of the topic's scheduled events.
       CONTINUE WHEN event.id IS DISTINCT FROM (SELECT id FROM pubsub_outbox_scheduled
                                                WHERE ordering_key = event.ordering_key AND topic_name IS NOT DISTINCT FROM topic
                                                ORDER BY due_at, seq LIMIT 1);
@@ -410,7 +410,7 @@ BEGIN
       -- is never skipped, because the condition is then NULL.
       CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
       DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
-      -- Set created_at to the time when the event fell due, so that reconcile waits for the event from then on, however late it is moved.
+      -- Use the event's due time as created_at, so that `reconcile` expects the event from then on, even if it reaches the outbox late.
       INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, created_at)
       SELECT event.id, topic, event.source, event.event_key, event.payload, doubt || event.attributes, event.ordering_key, greatest(event.due_at, event.scheduled_at)
       FROM outbox_scheduled_doubt(event.scheduled_at, event.due_at)
@@ -685,7 +685,7 @@ AS $$
 $$;
 
 -- ==== outbox_replay
--- Makes dead events, and events that a wrong clock has postponed, due for publishing now.
+-- Queues the given events for publishing now, if they are dead or a wrong system clock has put their due time in the future.
 
 CREATE OR REPLACE FUNCTION outbox_replay(ids uuid[], reason text)
 RETURNS bigint
@@ -723,8 +723,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_report_reuse
--- Warns that a new event is ignored, because its event key belongs to an event that was already cancelled or emitted. Using a key again is
--- normal in a retry or after a restore, so in those cases it warns only if the payload differs.
+-- Warns that a new event is ignored, because an event with the same event key was already cancelled or emitted. An identical payload causes
+-- no warning in a retry or after a restore, where repeats are normal.
 
 CREATE OR REPLACE FUNCTION outbox_report_reuse(
   event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
@@ -774,7 +774,7 @@ AS $$
 $$;
 
 -- ==== outbox_republish
--- Publishes published or discarded events again, under the same id. Skips cancelled events, and events whose payload has been deleted.
+-- Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose payload was deleted.
 
 CREATE OR REPLACE FUNCTION outbox_republish(ids uuid[], reason text)
 RETURNS bigint
@@ -802,7 +802,7 @@ BEGIN
     FROM pubsub_outbox
     JOIN queued USING (seq)
   ),
-  -- Add the attribute outbox_created_at, which tells a restored consumer the earliest time at which it may have made the event's call.
+  -- Send the event's creation time along. A consumer that was restored from a backup then knows how long ago it may have made the event's call.
   marked AS (
     UPDATE pubsub_outbox AS o
     SET attributes = event.attributes
@@ -831,8 +831,8 @@ AS $$
 $$;
 
 -- ==== outbox_schedule
--- Emits an event at due_at, if the caller's transaction commits, and returns its id. Of several calls with the same
--- event_key, the first counts.
+-- Schedules an event to be emitted at due_at, and returns its id. Takes effect only if the caller's transaction commits. If the same event_key
+-- is scheduled again, the first event is kept.
 
 CREATE OR REPLACE FUNCTION outbox_schedule(
   topic        text,
@@ -848,8 +848,8 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
 DECLARE
-  -- The command rehearse runs handlers without committing. It sets twinbox.rehearsal to change the event's id, so that an event that was
-  -- already scheduled shows up in its output instead of being skipped as a duplicate.
+  -- The command `rehearse` (a dry run of a handler) sets twinbox.rehearsal to get a fresh event id. Otherwise, an event that the real
+  -- handler has already scheduled would be skipped as a duplicate, and be missing from the output.
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key || coalesce(current_setting('twinbox.rehearsal', true), ''));
   doubt    CONSTANT jsonb := coalesce(nullif(current_setting('twinbox.doubt', true), ''), '{}');
   refusal  CONSTANT text := CASE
@@ -872,7 +872,8 @@ BEGIN
   WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done AS done WHERE done.id = event_id)
   ON CONFLICT ON CONSTRAINT pubsub_outbox_scheduled_pkey DO NOTHING;
   IF FOUND THEN
-    -- A serializable transaction leaves the check for a duplicate to outbox_move_due, because reading pubsub_outbox causes serialization failures.
+    -- In a serializable transaction, skip the duplicate check, as reading pubsub_outbox causes serialization failures. outbox_move_due checks
+    -- later.
     IF current_setting('transaction_isolation') = 'serializable' OR NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = event_id) THEN
       RETURN event_id;
     END IF;
@@ -917,9 +918,9 @@ END
 $$;
 
 -- ==== outbox_scheduled_doubt
--- Returns the attribute outbox_doubt if a scheduled event may already have been emitted between a backup and its restore, and otherwise an
--- empty object. An event that was scheduled during the restore gets the attribute whatever its due_at. It may be the repeat of an event
--- that the restore erased, and that was due earlier.
+-- Returns the attribute outbox_doubt, which marks possible duplicates, if a restore may have erased an earlier emission of a scheduled event.
+-- Otherwise returns an empty object. Events scheduled between the backup and the end of the restore are marked even if they are due later,
+-- because they may repeat an erased event that was due sooner.
 
 CREATE OR REPLACE FUNCTION outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz)
 RETURNS TABLE (doubt jsonb)
@@ -944,8 +945,8 @@ AS $$
     FROM (SELECT backup, doubt_until FROM twinbox_restore
           UNION ALL SELECT coalesce(active_at, 'epoch'), now() FROM twinbox_database WHERE twinbox_is_held('')) AS lost
     WHERE (scheduled_at <= doubt_until OR attributes ->> 'outbox_doubt' IS NOT NULL)
-      -- An event that was scheduled after a restore may be the repeat of one that the restore erased. Compute the earliest time at which
-      -- that original could have been due, which is the time of the backup plus the same delay.
+      -- After a restore, a service may schedule an event again that the restore erased. The erased event was scheduled after the backup, so it was
+      -- due no earlier than the backup time plus this event's delay (due_at - scheduled_at).
       AND due_at - greatest(scheduled_at - backup, '0') <= doubt_until)
 $$;
 
@@ -993,7 +994,7 @@ BEGIN
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted WHERE attributes <> outbox_attributes(attributes)));
   END IF;
   IF current_setting('twinbox.doubt', true) <> '' THEN
-    -- Add the attribute outbox_doubt even if the event then exceeds Pub/Sub's limits, because without it a call could be made twice.
+    -- Mark the event as a possible duplicate even if this attribute exceeds Pub/Sub's limits. Otherwise a consumer could repeat a call.
     UPDATE pubsub_outbox
     SET attributes = attributes || CAST(current_setting('twinbox.doubt') AS jsonb)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted));

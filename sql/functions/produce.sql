@@ -58,7 +58,7 @@ AS $$
 BEGIN
   -- Take a lock, so that runs that start at the same time see each other's costs.
   PERFORM pg_advisory_xact_lock(hashtextextended(concat_ws(chr(31), 'produce_run', topic, source), 0));
-  -- A run that died before its cost was recorded counts as the most it may have cost.
+  -- If a run crashed before recording its BigQuery cost, assume that it was billed for its whole byte limit.
   RETURN (SELECT coalesce(sum(coalesce(r.bytes_billed, r.max_bytes_billed)), 0)
           FROM produce_run AS r
           WHERE r.topic_name = topic
@@ -68,16 +68,16 @@ END
 $$;
 
 -- ==== produce_changed_again
--- A trigger that decides whether to report a changed row again after an operator has accepted it. If a source keeps alternating between
--- payloads for one event key, the row would otherwise be reported again every time.
+-- A trigger that runs when the source row of an emitted event changes once more. It decides whether to report the change to operators. A row
+-- that only alternates between known payloads is eventually no longer reported, if an operator has accepted the change.
 
 CREATE OR REPLACE FUNCTION produce_changed_again()
 RETURNS trigger
 LANGUAGE plpgsql
 AS $$
 BEGIN
-  -- If this event key has had the new payload twice before, the source is only alternating between known payloads, so keep the operator's
-  -- acceptance. Otherwise clear it, so that the change is reported again.
+  -- Report a changed source row again, even if an operator has accepted its previous change. The exception is a payload that the row has had twice
+  -- before, because then the row is only alternating between known values.
   new.accepted_hash := CASE WHEN old.accepted_hash = old.payload_hash AND cardinality(array_positions(old.earlier_hashes, new.payload_hash)) > 1
                             THEN new.payload_hash END;
   new.earlier_hashes := (old.payload_hash || old.earlier_hashes)[1 : 20];
@@ -117,7 +117,7 @@ LANGUAGE sql
 STABLE
 AS $$
   WITH valid AS (
-    -- Checking attributes takes half as long as storing an event, so rows that have the same ones share the check.
+    -- Validate each distinct set of attributes only once, because validating every row would add half to the time of storing the events.
     SELECT topic_name, attributes
     FROM (SELECT DISTINCT coalesce(topic_name, own_topic) AS topic_name, coalesce(attributes, '{}') AS attributes
           FROM unnest(topic_names, all_attributes) AS r (topic_name, attributes)
@@ -196,9 +196,8 @@ AS $$
 $$;
 
 -- ==== produce_recall_names
--- Fills twinbox_name from the existing watermarks, so that the check for renames (twinbox_use_names) knows about earlier runs. If this
--- topic has a watermark for the source, records that it uses the source. Also records every topic with a watermark for the source as a user
--- of this query.
+-- Tells the check for renamed topics and sources (twinbox_use_names) about earlier runs, by copying names from the watermarks into
+-- twinbox_name. Every topic that has a watermark for this source is assumed to have run this query.
 
 CREATE OR REPLACE FUNCTION produce_recall_names(its_topic text, its_source text, query_hash text)
 RETURNS void
@@ -261,8 +260,8 @@ AS $$
     FROM produce_watermark AS w
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
-      -- Ignore a topic and source that have run since the current ones first ran. They are in use side by side, so this is no rename, and
-      -- equal event keys may mean different events.
+      -- Look only for former names of this topic or source. A name that `produce` has still used since the current name first ran belongs to a
+      -- separate query, whose event keys may match by coincidence.
       AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
   )
@@ -286,7 +285,7 @@ BEGIN
   IF watermark > now() THEN
     RAISE EXCEPTION '% is in the future. Rows before it would never be read.', watermark USING ERRCODE = 'invalid_parameter_value';
   END IF;
-  -- A run in progress notices that the watermark has moved, and leaves it alone.
+  -- A concurrent run of `produce` will notice this change to the watermark, and will not overwrite it.
   UPDATE produce_watermark AS w
   SET watermark = produce_set_watermark.watermark,
       updated_at = clock_timestamp()
@@ -316,7 +315,7 @@ AS $$
 
   WITH other AS (
     SELECT value AS name,
-           -- A topic's tables are unknown if it last ran on 0.6.0 or earlier, which records none, or if they were recorded only for another source.
+           -- Check whether it is known which BigQuery tables the topic reads. They are recorded per source, and only by versions after 0.6.0.
            EXISTS (
              SELECT FROM produce_table
              WHERE topic_name = value
@@ -354,8 +353,8 @@ IMMUTABLE
 RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
 -- ==== produce_try_names
--- Runs the check with which produce refuses to start after a topic or source was renamed, and returns the settings that fail it. Rolls back
--- what the check writes, because this is a dry run for the command preview.
+-- Lets the command `preview` find out whether `produce` would refuse to start because the topic or source was renamed. Returns the renamed
+-- settings, and rolls back everything that the check writes.
 
 CREATE OR REPLACE FUNCTION produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)

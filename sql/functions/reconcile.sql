@@ -2,7 +2,7 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== reconcile_accept
--- Marks the open differences of a pair of totals as accepted by an operator. No amount is corrected.
+-- Records that an operator accepts the differences that `reconcile` found between source and ledger totals. No amount is corrected.
 
 CREATE OR REPLACE FUNCTION reconcile_accept(its_consumer text, its_name text, why text)
 RETURNS bigint
@@ -21,8 +21,8 @@ AS $$
 $$;
 
 -- ==== reconcile_arrival
--- Returns when a consumer that sets twinbox.consume.key applied or last attempted an event. Returns NULL if the event has not arrived, and
--- -infinity if its message key is unknown.
+-- Returns when a consumer applied or last attempted an event, for consumers with a custom message key (twinbox.consume.key). Returns NULL if the
+-- event has not arrived, and -infinity if its message key cannot be computed.
 
 CREATE OR REPLACE FUNCTION reconcile_arrival(its_consumer text, key_parts text, event uuid)
 RETURNS timestamptz
@@ -38,7 +38,7 @@ AS $$
 $$;
 
 -- ==== reconcile_describe
--- Formats the first five totals or example differences of a row of reconcile_result as one line.
+-- Formats a JSON array of compared amounts from the table reconcile_result as one line, showing at most five.
 
 CREATE OR REPLACE FUNCTION reconcile_describe(amounts jsonb)
 RETURNS text
@@ -57,7 +57,7 @@ AS $$
 $$;
 
 -- ==== reconcile_expect
--- Records which pairs of totals queries a consumer has, and whether they are compared every night.
+-- Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night.
 
 CREATE OR REPLACE FUNCTION reconcile_expect(its_consumer text, names text[], nightly boolean)
 RETURNS void
@@ -149,9 +149,8 @@ AS $$
 $$;
 
 -- ==== reconcile_status
--- Returns the state of each comparison of totals that reconcile makes. The column "verdict" is the id of a row in reconcile_result. That
--- row is the newest with an unresolved difference or, if there is none, the newest that balanced. unconfirmed_since is NULL unless the
--- comparison runs nightly.
+-- Returns the state of each comparison of totals that `reconcile` makes. The column "verdict" is the id of the newest reconcile_result with an
+-- unresolved difference, or else of the newest whose totals matched. unconfirmed_since is set only for nightly comparisons.
 
 CREATE OR REPLACE FUNCTION reconcile_status()
 RETURNS TABLE (consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)

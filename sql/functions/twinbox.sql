@@ -35,8 +35,8 @@ BEGIN
                             '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
-    -- Renaming a topic is refused while it has unpublished events, and that check finds the old topic by the consumer's name. Record such
-    -- topics under the consumer's new name too, so that renaming both at once does not bypass the check.
+    -- The check above refuses to rename a topic with unpublished events, and looks the topic up by its consumer's name. So link such topics
+    -- to the consumer's new name too. Otherwise, renaming the consumer and the topic together would bypass the check.
     INSERT INTO twinbox_name
     SELECT setting, its_value, value
     FROM twinbox_name
@@ -94,9 +94,9 @@ END
 $$;
 
 -- ==== twinbox_begin_restore
--- Records a restore, and adds the attribute outbox_doubt to the events that may already have been published since the backup. Returns the
--- cut-off time. Events emitted before it may already have been handled.
--- If only a consumer's inbox was restored, the parameter "stopped" is when that inbox was last used. Otherwise it is NULL.
+-- Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute outbox_doubt). If only a
+-- consumer's inbox was restored, "stopped" is when that inbox was last used, and otherwise NULL. Returns "stopped", or else the current time.
+-- Events emitted before that time may already have been handled.
 
 CREATE OR REPLACE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
 RETURNS timestamptz
@@ -105,8 +105,8 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
-  -- intact_until estimates up to when the restored data is complete. its_backup is only the last heartbeat that the backup contains, so the
-  -- backup itself may be up to 15 seconds newer.
+  -- intact_until estimates the time up to which the restore lost nothing. The parameter its_backup is the time of the last heartbeat in the
+  -- backup, and the backup may have been taken up to 15 seconds later.
   INSERT INTO twinbox_restore (backup, doubt_until, intact_until)
   VALUES (its_backup, coalesce(stopped, now()),
           (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
@@ -116,13 +116,13 @@ AS $$
   WHERE (stopped IS NULL OR EXISTS (TABLE twinbox_hold))
     AND seq IN (SELECT seq FROM pubsub_outbox_queue
                 UNION SELECT seq FROM pubsub_outbox WHERE created_at > its_backup
-                -- Include discarded events, because an operator may have republished them after the backup.
+                -- Mark discarded events as possible duplicates too, because an operator may have republished them after the backup.
                 UNION SELECT seq FROM pubsub_outbox WHERE id IN (SELECT twinbox_uuid(unnest(ids)) FROM twinbox_audit WHERE action = 'outbox_discard'))
     AND attributes ->> 'outbox_doubt' IS NULL;
   UPDATE pubsub_outbox_scheduled
   SET attributes = outbox_doubt(its_backup) || attributes
-  -- Events that were scheduled up to the restore's doubt_until get outbox_doubt when they fall due (see outbox_scheduled_doubt). If
-  -- "stopped" is given, doubt_until is in the past, so add the attribute here to the events scheduled since then.
+  -- Mark the events that were scheduled after the time "stopped" as possibly processed before the restore. Events scheduled earlier get the same
+  -- mark when they fall due (see outbox_scheduled_doubt).
   WHERE stopped IS NOT NULL AND EXISTS (TABLE twinbox_hold) AND scheduled_at > stopped;
   SELECT coalesce(stopped, now());
 $$;
@@ -144,7 +144,7 @@ DECLARE
   known twinbox_database;
   signs text[];
 BEGIN
-  -- While a dump is being loaded, the primary key does not exist yet, so the insert fails until the load is complete.
+  -- This insert fails while a database dump is still being loaded, because a dump creates the primary key after the data.
   INSERT INTO twinbox_database DEFAULT VALUES ON CONFLICT ON CONSTRAINT twinbox_database_pkey DO NOTHING;
   SELECT * INTO known FROM twinbox_database FOR UPDATE;
   signs := array_remove(ARRAY[
@@ -152,27 +152,27 @@ BEGIN
     CASE WHEN here.timeline <> known.timeline THEN 'timeline' END,
     nullif(finding, 'lost nothing')], NULL);
   IF signs <> '{}' THEN
-    -- active_at, the last recorded activity, normally tells when the backup was taken. But this restore went unnoticed at first, so a new
-    -- process may have updated active_at since. Use the calling process's last heartbeat that survived the restore instead.
+    -- Estimate when the backup was taken from the calling process's last heartbeat in the restored data. The usual estimate, active_at, is
+    -- unreliable here, as the restore was detected late, so another process may have updated active_at since.
     IF known.held_at IS NULL AND signs <@ ARRAY['lost work', 'lost heartbeat', 'operator'] THEN
       known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
     END IF;
     known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
-    -- Each process reports the same restore when it reconnects, so keep the start time of an existing hold. Reset it only if the database
-    -- has been copied or recovered once more.
+    -- Keep the time at which the database was put on hold, because every process that reconnects reports the same restore. Reset the time only
+    -- if the database has been copied or recovered again.
     known.held_at := CASE WHEN known.held_at IS NULL OR signs && ARRAY['copy', 'timeline'] THEN now() ELSE known.held_at END;
     known.released := '{}';
   END IF;
-  -- A new WAL timeline can mean a restore, or just a failover. If a process was running right up to the change and still finds all its
-  -- commits, nothing was lost, so end the hold.
+  -- PostgreSQL starts a new WAL timeline after a restore, but also after a harmless failover. Resume work if a process that was running
+  -- until the switch confirms that none of its commits were lost.
   IF known.cause = 'timeline' AND finding = 'lost nothing' AND seen BETWEEN known.active_at - interval '15 seconds' AND known.held_at THEN
     known.held_at := NULL;
     known.cause := NULL;
   END IF;
   UPDATE twinbox_database
   SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
-      -- A change of the Cloud SQL instance's name starts a hold. If this caller starts a hold without knowing the name, clear the recorded
-      -- name. Otherwise, the next process to report the new name would start a second hold for the same restore.
+      -- If the caller does not know the Cloud SQL instance's name, forget the old name when a restore is detected. Otherwise, the next process
+      -- would see that the name has changed, and put the database on hold a second time.
       instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
       active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
   RETURN known.held_at IS NOT NULL;
@@ -195,8 +195,8 @@ AS $$
   SELECT 'Write ' || string_agg(
     CASE
       WHEN kind = 'event' AND (of_kind > 1 OR value <> id) THEN event
-      -- The operator's id already has a prefix such as "key", but that whole text is also the key of something else. Suggest the prefix in
-      -- upper case, which is unambiguous because prefixes ignore case and keys do not.
+      -- The operator's id starts with a prefix such as "key", but those letters could also be part of the key itself. Suggest writing the
+      -- prefix in upper case. It is then still a valid prefix, but no longer matches that key, because keys are case-sensitive.
       WHEN value <> id THEN upper(kind) || ':' || value
       ELSE kind || ':' || value
     END || ' for ' || CASE
@@ -209,8 +209,8 @@ AS $$
 $$;
 
 -- ==== twinbox_consumers
--- Returns the caller's own consumer, and all consumers whose consume or maintain has run for the topic in this database. key_parts is each
--- consumer's twinbox.consume.key, or NULL if none or several are recorded.
+-- Returns the consumer named by "own", and all consumers that this database has recorded for the topic. key_parts is the consumer's setting
+-- twinbox.consume.key, or NULL if the database has no single value for it.
 
 CREATE OR REPLACE FUNCTION twinbox_consumers(topic text, own text, own_key_parts text)
 RETURNS TABLE (consumer text, key_parts text)
@@ -255,8 +255,8 @@ BEGIN
       AND source IN (SELECT source FROM produce_watermark)
       AND payload_hash IN (
         SELECT payload_hash FROM sent WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
-      -- Renaming a topic changes its event ids, but not the payloads. So a consumer that takes its message key from the payload still skips
-      -- these events as duplicates.
+      -- Events that are emitted again after a topic is renamed have new ids, but the same payloads. A consumer that deduplicates by payload
+      -- fields recognises them anyway, so leave it out.
       AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
   )
   SELECT DISTINCT event
@@ -266,9 +266,8 @@ END
 $$;
 
 -- ==== twinbox_end_hold
--- Ends the hold that stops work after a restore. The parameter "began" must be the start time of the current hold. If its_consumer is NULL,
--- all work resumes. Otherwise only that consumer resumes, and the rest follows once this has been done for every consumer that was running
--- at the backup or later.
+-- Lets work resume after a database restore, for one consumer, or for everything if its_consumer is NULL. Everything also resumes once all
+-- consumers that have run since the backup have been resumed. The parameter "began" must be the time when the database was put on hold.
 
 CREATE OR REPLACE FUNCTION twinbox_end_hold(began timestamptz, its_consumer text, reason text)
 RETURNS bigint
@@ -327,7 +326,7 @@ END
 $$;
 
 -- ==== twinbox_erase
--- Calls twinbox_erase with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
+-- An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. The setting is read from the database instead.
 
 CREATE OR REPLACE FUNCTION twinbox_erase(its_topic text, its_consumer text, ids text[], reason text)
 RETURNS TABLE (id text, result text)
@@ -348,7 +347,7 @@ AS $$
 $$;
 
 -- ==== twinbox_erase_one
--- Erases the events and messages that one id names, for twinbox_erase. Returns a result for the operator, and the ids for the audit trail.
+-- Erases the events and messages for one of the ids passed to twinbox_erase. Returns a text for the operator, and ids for the audit trail.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[])
 LANGUAGE plpgsql
@@ -404,7 +403,7 @@ END
 $$;
 
 -- ==== twinbox_erase_plan
--- Lists what twinbox_erase has to erase: the events that each id names, and each consumer's message keys and stored messages for them.
+-- Lists what twinbox_erase has to erase for each given id. That is the events themselves, and their message keys and stored messages.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[])
 RETURNS TABLE (given text, name text, events uuid[], copies jsonb)
@@ -421,7 +420,8 @@ AS $$
     FROM twinbox_resolve(its_topic, its_source, its_consumer, own_key_parts, ids, true)
     WHERE kind <> 'stored' OR (SELECT consumer FROM transactional_inbox_dead_letter WHERE id = stored) = its_consumer
   ),
-  -- Search all consumers by event id, but only the topic's consumers by a custom message key, which may mean something else in another topic.
+  -- An event id is unique everywhere, so search all consumers for it. A custom message key may mean something else in another topic, so search
+  -- only this topic's consumers for it.
   consumer AS MATERIALIZED (
     SELECT name, coalesce(CASE WHEN name = its_consumer THEN own_key_parts WHEN its_topic <> '' THEN c.key_parts END, 'attributes.outbox_id') AS key_parts
     FROM (SELECT consumer FROM transactional_inbox_dead_letter
@@ -575,8 +575,8 @@ $$;
 CREATE OR REPLACE FUNCTION twinbox_lock_with_retries(lock_statement text)
 RETURNS void
 LANGUAGE plpgsql
--- After a second of waiting, PostgreSQL checks for deadlocks, and could abort a service's transaction. With this timeout, the migration
--- gives up before that, even if it waits for three locks in a row.
+-- Give up before PostgreSQL's deadlock check, which runs after one second and could abort a service's transaction. The timeout applies to each
+-- lock, and a migration may wait for three in a row.
 SET lock_timeout TO '250ms'
 AS $$
 DECLARE
@@ -687,7 +687,7 @@ AS $$
 $$;
 
 -- ==== twinbox_read_as_event
--- Interprets each of an operator's ids as an event id or an event key, for twinbox_readings.
+-- Finds the events that an operator's input may refer to. Each value is tried as an event id and as an event key.
 
 CREATE OR REPLACE FUNCTION twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[])
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -697,7 +697,7 @@ AS $$
   WITH spelling AS MATERIALIZED (
     SELECT * FROM twinbox_spellings(ids)
   ),
-  -- Try all known sources of the topic, because a consumer's settings may not name the source.
+  -- An event's id is computed from its key and its source. A consumer may not know the source, so try all of the topic's sources.
   source (name) AS (
     SELECT its_source UNION SELECT 'service' UNION SELECT source FROM produce_watermark WHERE topic_name = topic
   ),
@@ -727,7 +727,7 @@ AS $$
 $$;
 
 -- ==== twinbox_read_as_message
--- Interprets each of an operator's ids as a message key or the id of a stored message, for twinbox_readings.
+-- Looks up each id that an operator has typed, both as a message key and as the id of a stored message.
 
 CREATE OR REPLACE FUNCTION twinbox_read_as_message(topic text, its_consumer text, key_parts text, ids text[], read_payloads boolean)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -739,8 +739,8 @@ AS $$
            coalesce(inbox_event_id(l.attributes),
                     CASE WHEN key_parts = 'attributes.outbox_id' OR outbox_origin(twinbox_uuid(m.key)) IS NOT NULL THEN twinbox_uuid(m.key) END) AS event,
            coalesce(l.consumer, its_consumer) AS consumer, m.key, coalesce(l.id, number) AS stored,
-           -- A number counts as a stored message's id if the sequence has ever issued it, even if the row is gone. Otherwise, once message
-           -- 7 is applied and deleted, the same command could take 7 for another message's key.
+           -- Recognise the ids of deleted stored messages too. Otherwise, repeating a command with --ids=7 after message 7 is deleted could
+           -- affect another message, whose message key is "7".
            l.id IS NOT NULL OR CASE kind
              WHEN 'key' THEN inbox_knows(its_consumer, value)
              ELSE number BETWEEN 1 AND (SELECT coalesce(pg_sequence_last_value(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id')), 0))
@@ -799,7 +799,7 @@ AS $$
             ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
           END
   ),
-  -- If an id matches nothing, guess its kind from its prefix or, without a prefix, from its format.
+  -- If an id matches nothing, guess whether it means an event, a message key or a stored message, by its prefix or else its format.
   unknown AS (
     SELECT DISTINCT ON (given) *
     FROM reading AS r
@@ -857,7 +857,7 @@ AS $$
 $$;
 
 -- ==== twinbox_repairs
--- Returns the repairs that are safe for a failure, given the flags of its call in transactional_inbox_call.
+-- Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
 
 -- Only pods of 0.7.0 call this overload of twinbox_repairs.
 CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean)
@@ -871,7 +871,7 @@ AS $$
 $$;
 
 -- ==== twinbox_resolve
--- Returns the event or message that each of an operator's ids names, and fails if an id is ambiguous. See twinbox_readings.
+-- Looks up the event or message for each id that an operator has entered. Fails if an id could mean two different ones (see twinbox_readings).
 
 CREATE OR REPLACE FUNCTION twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)

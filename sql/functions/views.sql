@@ -2,8 +2,8 @@
 -- sql/schema/R__roles.sql sets who may read each view.
 
 -- ==== call_rule
--- Lists, for each state of a call, the repairs that call_decide allows, the advice for a group of failures, and the next step for one message.
--- Allowing "replay" also allows replay:error, replay:id and replay:sql. A group with mixed states gets the advice of the row with the highest
+-- Lists, for each state of a call to an external service, the repairs that are allowed and the advice to show to operators. The repair "replay"
+-- includes all its variants. If a group of failed calls has several states, it gets the advice of the state with the highest value in the column
 -- "caution".
 
 CREATE OR REPLACE VIEW call_rule AS
@@ -64,7 +64,8 @@ LEFT JOIN (VALUES
 ) AS advice (kind, repairs, advice, next_step) USING (kind);
 
 -- ==== inbox_call
--- The stored messages that have a message key and are not discarded, each with the row of call_rule for the state of its call.
+-- Lists the stored messages with the state of their external call, and the rule for that state from the view call_rule. Leaves out discarded
+-- messages and those without a message key.
 
 CREATE OR REPLACE VIEW inbox_call AS
 SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
@@ -176,7 +177,7 @@ CREATE OR REPLACE VIEW produce_schedule AS
 SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
 FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
 WHERE schedule <> ''
-  -- Hide a source that has not been seen for two days and has no recorded runs left, because it has been removed.
+  -- Hide removed sources, which are those that no process has reported for two days and that have no rows in produce_run.
   AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
 
 -- ==== produce_watermark_status
@@ -301,7 +302,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              END AS partly_done
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
-      -- Select the states 'dead' and 'retrying' by the table's columns, so that PostgreSQL can estimate the number of rows.
+      -- Filter on the table's columns instead of the view's computed state ('dead' or 'retrying'), so PostgreSQL can estimate rows.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
         -- OFFSET 0 prevents an anti-join, for which PostgreSQL would expect one row, and choose plans that take minutes for a large group.

@@ -12,5 +12,5 @@ SELECT s.consumer, s.name AS pair,
        extract(EPOCH FROM now() - s.unconfirmed_since) AS unconfirmed_seconds
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
--- reconcile can also run for a BigQuery query without a consumer. It then stores TOPIC/SOURCE in the column "consumer".
+-- Results of `reconcile` that belong to no consumer have TOPIC/SOURCE in the column "consumer".
 WHERE s.consumer = :consumer OR :consumer = '' AND starts_with(s.consumer, :topic || '/')

@@ -5,7 +5,7 @@
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)
   UNION
-  -- Include consumers whose topic is unknown. A restore erases the topic of a consumer that first ran after the backup.
+  -- Include consumers with no recorded topic. That record is lost if the database is restored to a time before the consumer first ran.
   SELECT consumer FROM transactional_inbox_consumer
   WHERE began_at IS NOT NULL AND consumer NOT IN (SELECT consumer FROM twinbox_consumers('', '', NULL))
 ),

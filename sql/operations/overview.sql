@@ -47,7 +47,7 @@ fact (step, name, state, count, since, error) AS (
   UNION ALL
   SELECT 4, consumer, CASE WHEN seen_at > now() - interval '1 minute' THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL FROM consumer
   UNION ALL
-  -- While the local run cannot load an edited handler, it keeps a database session open whose name starts with "twinbox outdated".
+  -- `twinbox run` signals that an edited handler failed to load by keeping a database session named "twinbox outdated ..." open.
   SELECT 4, consumer, 'running an old handler', NULL, seen_at, 'The edit has errors or needs a migration. See the output of the local run.'
   FROM consumer
   WHERE 'twinbox outdated ' || md5(consumer) IN (SELECT application_name FROM pg_stat_activity WHERE datname = current_database())
@@ -77,7 +77,7 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM reconcile_status() AS s
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
-  -- reconcile can also run for a BigQuery query without a consumer. It then stores TOPIC/SOURCE in the column "consumer".
+  -- If `reconcile` checked a BigQuery query instead of a consumer, the column "consumer" holds the topic and source, as in 'orders/shop'.
   WHERE s.consumer IN (SELECT consumer FROM consumer) OR starts_with(s.consumer, :topic || '/')
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,

@@ -11,7 +11,7 @@ found AS (
   FROM named
   CROSS JOIN twinbox_consumers(:topic, :consumer, :key_parts) AS c
   JOIN transactional_inbox_dead_letter AS l ON l.consumer = c.consumer
-  -- Match another consumer's stored message only by event id, because a custom message key may mean a different event there.
+  -- Find other consumers' messages only by event id, because two consumers may use the same custom message key for different events.
   WHERE (l.id = stored OR l.dead_letter_key = 'key:' || key AND (NOT is_known OR key = CAST(event AS text)))
     AND l.erased_at IS NULL
   UNION ALL

@@ -1,9 +1,8 @@
--- Returns, for each source of the given topics, the time just after the newest row read, in the format of twinbox.produce.from.
+-- Returns the timestamp at which each BigQuery source's unread rows begin, as a value for the setting twinbox.produce.from.
 SELECT topic_name, source, to_char(max(read) AT TIME ZONE 'UTC' + interval '1 microsecond', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
 FROM (SELECT topic_name, source, watermark
       FROM produce_watermark
-      -- A backfill's watermark is the end of the time range that it has covered, which may be long after the newest row that it found. So
-      -- use that watermark only if produce_run no longer has the backfill's runs.
+      -- A backfill's watermark may be much later than the newest row that it read, so use it only if the backfill's run records are gone.
       WHERE backfill = '' OR (topic_name, source, backfill) NOT IN (SELECT topic_name, source, backfill FROM produce_run)
       UNION ALL
       -- Include the newest row of each run, because a failed run reads rows without advancing the watermark.

@@ -4,8 +4,8 @@ SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at
        p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
-       -- If the consumer's recorded start is between a backup and the end of its restore, the restore may have erased an earlier start.
-       -- Assume the earliest possible one, which is the time of the backup.
+       -- A restore can erase the record of when a consumer first started. So if began_at is between a backup and the end of its restore,
+       -- assume that the consumer started at the time of the backup.
        least(began_at, (SELECT min(backup) FROM twinbox_restore WHERE began_at BETWEEN backup AND doubt_until)) AS began_at,
        twinbox_is_held(:consumer) AS is_held,
        -- Leave out erased events, because erasing puts the message key into the inbox even if the consumer never received the event.

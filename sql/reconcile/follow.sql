@@ -55,7 +55,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN r.event_key IS NOT NULL THEN 'rejected'
          WHEN e.watermark < start.beginning THEN 'before the start'
          WHEN e.event_key IS NULL THEN 'rejected'
-         -- A row is "missing" only if it is older than the lookback, because the next run of produce still reads newer rows.
+         -- Each run of `produce` rereads the lookback period before the watermark, so only an older row counts as "missing".
          WHEN e.watermark < w.watermark - CAST(:lookback AS interval) THEN 'missing'
          ELSE 'unread'
        END,

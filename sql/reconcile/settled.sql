@@ -2,7 +2,7 @@
 -- Events that were emitted at or after waiting_since may still be in flight.
 WITH source AS (
   SELECT source, max(started_at) AS last_run,
-         -- A run that has succeeded has read all rows, except those that may still appear within its lookback.
+         -- After a successful run of `produce`, only rows that arrive late in BigQuery (within the lookback period) can still be unread.
          max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
          greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback
   FROM produce_run
@@ -18,16 +18,15 @@ scheduled AS (
   -- Ignore retired sources, which have no schedule and last ran over two days before the topic's latest run.
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
-  -- If produce has no runs here, the events come from a service, a consumer or another database. Allow them at least a day to arrive.
+  -- If `produce` has never run for the topic in this database, something else emits its events. Allow them at least a day to arrive.
   SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (
-           -- A recent run may have emitted rows with old timestamps, as in a backfill or from a rarely updated table. While its events may
-           -- still be on their way, amounts are final only up to where that run began to read. A run that has not finished after two hours
-           -- counts as crashed.
+           -- A recent run of `produce`, such as a backfill, may have emitted events for old rows. They may not have been applied yet, so treat
+           -- amounts as final only before the time range that the run read. A run that is unfinished after two hours counts as crashed.
            SELECT min(since)
            FROM produce_run
            WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)

@@ -1,5 +1,5 @@
--- Returns the start of the time range to reconcile. Unless the operator has chosen one, it is the default start in the parameter "period".
--- It moves further back to cover older totals that still differ, or that the nightly run has not confirmed yet.
+-- Returns the start of the time range to reconcile. The operator's choice wins. The default is the parameter "period", or an earlier time if older
+-- totals still differ or have not been confirmed by the nightly run.
 WITH pair AS (
   SELECT min(since) FILTER (WHERE result = 'balanced') AS balanced,
          coalesce(max(until) FILTER (WHERE scheduled AND (result = 'balanced' AND unsettled = 0 OR accepted_at IS NOT NULL)),

@@ -1,7 +1,6 @@
--- Returns when a consumer started, and the time (origin) from which the consumer should have an event for every row of its topic.
+-- Returns when a consumer started, and the time (origin) from which `reconcile` expects it to have all events of its topic.
 WITH consumer AS (
-  -- A consumer can receive events from before it first ran, from its subscription's backlog or from inbox-history. In that case, it counts
-  -- as having started when the oldest of them was published.
+  -- A consumer may have received events published before its first run. If so, use the oldest publish time as its start.
   SELECT least(CAST(:began_at AS timestamptz), min(done_at)) AS began_at
   FROM pubsub_outbox_done
   WHERE id = ANY (ARRAY(SELECT twinbox_uuid(unnest(CAST(:first_keys AS text[])))))

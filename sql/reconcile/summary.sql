@@ -23,7 +23,7 @@ SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
          -- Backfill whole days, because the query may filter by a DATE, but never start before twinbox.produce.from.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
-         -- A repair command lists up to 100 ids. For more events, it covers all dead events, or the whole time range of the lost events.
+         -- The suggested repair command names the events by id. Above 100 events, it selects all dead events, or the lost events by time range.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)
          WHEN 'dead letter' THEN 'inbox-replay --reason=reconcile'
          WHEN 'changed' THEN concat('accept-changed --reason=reconcile', ' --ids=' || ids)

@@ -59,7 +59,7 @@ BEGIN
       EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO %s', routine, callers);
     END IF;
   END LOOP;
-  -- The following functions need only a fixed search path, because they run with the caller's permissions or give access to no data.
+  -- Set the search path of these functions, but do not restrict who may call them. They use the caller's permissions or expose no data.
   FOR routine IN
     SELECT oid
     FROM pg_proc

@@ -1,5 +1,5 @@
--- Moves sequences past the ids that are in use. Logical replication copies rows, but no sequences: after a move, the next event of a
--- service would get an id that is taken.
+-- Advances each sequence past the highest id in use. Logical replication copies rows but not sequences, so in a database that was moved that
+-- way, new rows would otherwise get ids that are already taken.
 DO $$
 DECLARE
   table_name text;

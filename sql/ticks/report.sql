@@ -1,5 +1,4 @@
--- Records that a process is still using this schedule for a job, and returns when the job is due. If produce has already run successfully
--- since the due time, ran_at is the start of the latest such run.
+-- Records that a job's schedule is still in use. Returns when the job is due, and when `produce` last ran successfully after that time.
 WITH replaced AS (
   DELETE FROM twinbox_tick
   WHERE (job, name, source) = (:job, :name, :source) AND schedule <> :schedule AND seen_at < now() - interval '10 minutes'

@@ -80,7 +80,7 @@ DO $$
 DECLARE
   change text;
 BEGIN
-  -- Make the functions SECURITY DEFINER now, because services call them before R__roles.sql has done so.
+  -- Services may call these functions during the upgrade, so make them SECURITY DEFINER now instead of waiting for R__roles.sql.
   FOR change IN
     SELECT format('ALTER FUNCTION %s SECURITY DEFINER SET search_path = pg_catalog, %I, pg_temp', CAST(oid AS regprocedure), current_schema())
     FROM pg_proc

@@ -1,4 +1,4 @@
--- Counts the calls that the consumer will make or waive. The table history_key holds the message keys from this run of inbox-history.
+-- For the command `inbox-history`, counts the external calls that the consumer will make or skip for the past events.
 WITH stored AS (
   SELECT l.idempotency_key AS key, c.waived IS TRUE AS is_waived,
          -- If a stored message was copied from the outbox instead of delivered by Pub/Sub, its column "reason" starts with "Restored". All

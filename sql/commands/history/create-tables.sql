@@ -25,7 +25,7 @@ CREATE TEMPORARY TABLE history (
   line         bigint,
   is_ordered   boolean,
   has_changed  boolean,
-  -- If is_waived is NULL, the command does not change whether the event's call is waived.
+  -- Whether to apply the event without calling the external service. NULL keeps any earlier decision.
   is_waived    boolean,
   source       text,
   payload_hash bytea,

@@ -7,8 +7,7 @@ SET (is_waived, is_undated) = (
          -- prove that the event is recent, so mark the event as undated.
          bool_or(r.watermark < CAST(:calls_from AS timestamptz)
                  OR r.watermark IS NOT NULL AND substr(sha256(r.payload), 1, 16) IS NOT DISTINCT FROM h.payload_hash) IS NOT TRUE
-         -- An event that was emitted after this command queried BigQuery may have no row in source_row. Such an event counts as recent, not
-         -- as undated.
+         -- An event that was emitted after `inbox-history` queried BigQuery may be missing from the result. Treat it as recent.
          AND (count(*) > 0 OR h.emitted_at < CAST(:read_at AS timestamptz))
   FROM source_row AS r
   WHERE r.id = h.id)

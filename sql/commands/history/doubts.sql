@@ -1,4 +1,4 @@
--- Returns the problems that prevent inbox-history from finding the events from before --calls-from, or from waiving their calls.
+-- `inbox-history` skips the external calls for events older than --calls-from. Returns what prevents that, such as events of unknown age.
 SELECT count(*) FILTER (WHERE is_undated) AS undated,
        min(CAST(id AS text)) FILTER (WHERE is_undated) AS example,
        to_char(max(emitted_at) FILTER (WHERE is_undated) AT TIME ZONE 'UTC' + interval '1 microsecond',

@@ -3,7 +3,7 @@ CREATE TEMPORARY TABLE previewed (
   page int, line bigint, id uuid, payload_hash bytea, known_hash bytea, refusal text, event_key text, watermark timestamptz,
   fields text[], topic_name text, ordering_key text, attributes text, payload bytea);
 
--- produce emits only the first row of a new event, so compare later rows of the same event with the first row.
+-- If several rows have the same new event id, `produce` emits only the first. A later row counts as changed if its payload differs.
 CREATE TEMPORARY VIEW judged AS
 SELECT *,
        CASE WHEN refusal IS NOT NULL THEN CASE WHEN row_number() OVER event = 1 THEN 'rejected' END

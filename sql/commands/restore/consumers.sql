@@ -9,6 +9,6 @@ FROM (SELECT used_by,
       WHERE setting IN ('topic.name', 'twinbox.consume.key')
       GROUP BY used_by) AS known (consumer, topic, key_parts)
 FULL JOIN transactional_inbox_consumer USING (consumer)
--- Include consumers that are known only from their maintain process, which can happen if they were added after the backup.
+-- A consumer that was added after the backup may be listed only in twinbox_retention, which its `maintain` process writes.
 FULL JOIN (SELECT DISTINCT consumer FROM twinbox_retention WHERE consumer <> '') AS maintained USING (consumer)
 ORDER BY consumer

@@ -1,6 +1,5 @@
--- Checks that the database really was restored to the given backup. If it was, it has no record of the consumer's work between the backup
--- and the time when the consumer was stopped. Returns the time of the consumer's last activity if it is in that range, and otherwise no
--- row.
+-- Returns the time of the consumer's last activity, if that was after the given backup and before the consumer was stopped. A result means
+-- that the database was not really restored to that backup.
 SELECT to_char(activity AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
 FROM greatest(
   (SELECT seen_at FROM transactional_inbox_consumer WHERE consumer = :consumer),

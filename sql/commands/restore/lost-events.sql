@@ -1,4 +1,4 @@
--- Returns the topic's events that a restored consumer may have lost, in their order, as batches for the function inbox_restore.
+-- Returns the events that a consumer may have lost in a database restore. They come in order, in batches for the function inbox_restore.
 WITH event AS (
   SELECT o.seq, o.ordering_key, message.key, octet_length(o.payload) AS bytes, d.message_id, d.done_at, q.due_at = 'infinity' AS dead,
          o.created_at < coalesce(CAST(:stopped AS timestamptz), 'infinity') AS early,
@@ -22,9 +22,8 @@ WITH event AS (
 ),
 in_its_key AS (
   SELECT *,
-         -- The restore affects events that were created before the consumer stopped ("early"). But created_at is when an event's
-         -- transaction began, so it may not follow the order of the events. So also include every event that precedes an early event of its
-         -- ordering key.
+         -- Events created before the consumer stopped ("early") may be lost. So may all events ahead of them with the same ordering key.
+         -- Those can have a later created_at, because created_at is only the time when the emitting transaction began.
          early OR ordering_key IS NOT NULL AND bool_or(early) OVER later AS affected,
          ordering_key IS NOT NULL AND bool_or(received AND discarded IS NOT TRUE) OVER later AS overtaken
   FROM event

@@ -1,5 +1,5 @@
--- Lists the consumers whose calls an operator has to check at the external service, with advice on which calls to export from it. Right
--- after a restore, that is every consumer that makes calls. Otherwise, it is those that have calls in doubt.
+-- Lists the consumers whose calls an operator must look up at the external service, with instructions. Right after a restore, it lists
+-- every consumer that makes calls. Later, it lists only those with calls whose outcome the restore has left unknown.
 SELECT consumer, call_doubt_advice(consumer) AS advice
 FROM (SELECT consumer FROM transactional_inbox_consumer WHERE repeat_call IS NOT NULL AND :has_restored
       UNION

@@ -1,4 +1,4 @@
--- Lists the running processes that ignore the hold or have not noticed it yet. If a consumer is given, lists only its processes.
+-- Lists the running processes that are unaware that the database is on hold after a restore. A given consumer narrows the list.
 SELECT DISTINCT format('%s of %s (%s)', part, name, process)
 FROM twinbox_process, twinbox_hold
 WHERE seen_at > now() - interval '15 seconds'

@@ -1,8 +1,9 @@
--- Lists the topics for which produce has not completed a run since the restore. Their lost events would be emitted after newer events.
+-- Lists the topics for which `produce` has not completed a run since the restore. Until that run has emitted the lost events again, newer
+-- events could overtake them.
 SELECT topic_name FROM produce_run WHERE backfill = '' AND started_at > CAST(:backup AS timestamptz) - interval '7 days'
 UNION
--- Include every topic with a schedule, even if it has not run recently. The restore may have erased a manual run, whose rows will be
--- emitted again. They are marked as possible duplicates only within 35 days of the restore, and the next scheduled run may be later.
+-- Include topics that run rarely, because the restore may have erased a manual run. Its events must be emitted again within 35 days, or they
+-- will no longer be marked as possible duplicates.
 SELECT topic_name FROM produce_schedule
 EXCEPT
 SELECT name FROM twinbox_pause WHERE part = 'produce'

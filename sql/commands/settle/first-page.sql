@@ -1,11 +1,10 @@
--- Returns a warning if the export may lack its newest rows, and call-settle is about to make the calls that the export does not list.
+-- Warns if the external service's CSV export may lack its newest calls, which `call-settle` would then make a second time.
 WITH after_hold AS (
   SELECT key
   FROM made
   WHERE kind = 'complete'
     AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) > inbox_doubt_until(:consumer)
-  -- Look only for calls that were certainly made after the restore. So leave out messages that an operator has repaired. They were applied
-  -- after the restore, but their calls may be older.
+  -- Leave out messages that an operator has repaired. Although they were applied after the restore, their calls may have been made before it.
   EXCEPT
   SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
 )

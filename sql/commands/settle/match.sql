@@ -18,23 +18,22 @@ split AS MATERIALIZED (
     ORDER BY n DESC
     LIMIT 1) AS message (key, rest) ON true
 ),
--- A hand-written export lists plain message keys, without the suffix that the route adds to its idempotency keys. Such rows prove that the
--- whole call was made, unless this CTE finds a sign that they could stand for another consumer's call, or for only part of a call.
+-- A hand-written CSV export may list message keys instead of full idempotency keys (KEY instead of KEY/charge). Such a row normally proves
+-- that the call was made. This CTE finds signs that it could mean another consumer's call, or only one request of a call.
 ambiguous AS MATERIALIZED (
-  -- The export lists a message key both with and without a suffix, such as KEY/charge and KEY. The plain KEY may then be only the call's
-  -- first request, or another consumer's call.
+  -- The external service's CSV export has both KEY and a suffixed form such as KEY/charge. The plain KEY then does not prove that the whole call
+  -- was made. It may be only the call's first request, or another consumer's call.
   (SELECT key FROM split WHERE suffix = 'none' INTERSECT SELECT key FROM split WHERE suffix <> 'none' AND suffix <> ALL (:foreign))
   UNION ALL
-  -- Another consumer gets the same events, and may send plain message keys as its idempotency keys. So such keys in the export may be that
-  -- consumer's calls.
+  -- An idempotency key without a suffix may belong to another consumer that receives the same events.
   SELECT consumer
   FROM transactional_inbox_consumer
   WHERE consumer <> :consumer AND repeat_call > '0' AND (key_suffix <> '' AND key_suffix_route = route_version) IS NOT TRUE
     AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (consumer, :consumer) GROUP BY value HAVING count(*) = 2)
          OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
   UNION ALL
-  -- This consumer adds a suffix to its idempotency keys, yet the export has a key without one for a message that was applied before any
-  -- call in doubt. So the export may include the calls of another consumer, which uses another database.
+  -- This consumer adds a suffix to its idempotency keys. If the service's export lists an older call without a suffix, the export may
+  -- include the calls of another consumer, which uses another database.
   SELECT key
   FROM split, own
   WHERE suffix = 'none'

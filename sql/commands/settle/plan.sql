@@ -6,7 +6,7 @@ WITH record AS (
   WHERE kind <> 'foreign'
   GROUP BY key
 ),
--- A missing row proves that a call was not made only if the export covers this consumer and starts before the first call in doubt.
+-- A call that is missing from the service's export counts as never made only if the export is known to reach back far enough.
 proof AS MATERIALIZED (
   SELECT
   FROM call_doubt_start(:consumer) AS start,
@@ -25,8 +25,8 @@ SELECT m.id, record.response,
          WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
          WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
          WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
-         -- Changed settings may mean that the consumer has switched accounts at the external service, and the export may cover only one of
-         -- them. So make the calls that it does not list only if the operator confirms with --complete-since that none is missing.
+         -- After a change of settings, the consumer may have used two accounts at the service, and the export may cover only one. So make
+         -- the calls that are missing from the export only if the operator confirms with --complete-since that it is complete.
          WHEN :others = 'make' AND CAST(:since AS timestamptz) IS NULL AND (SELECT call_settings_advice(:consumer)) IS NOT NULL THEN 'two accounts'
          WHEN c.waived THEN 'waive'
          ELSE :others

@@ -1,4 +1,4 @@
--- Settles the calls in doubt as plan.sql has decided, in batches, and counts them by outcome.
+-- Applies the decision of plan.sql to each call that is in doubt after a restore, and counts the calls per outcome.
 SELECT sum(calls) AS count, is_change, NOT is_change AND outcome <> 'keep' AS needs_more,
        CASE outcome
          WHEN 'answer' THEN 'were made, and will be applied with their response'

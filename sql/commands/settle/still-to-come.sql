@@ -1,6 +1,5 @@
--- Finds the calls in the service's export whose events have not reached the consumer yet, because they are still scheduled or unpublished.
--- Returns their idempotency keys. Only events with the attribute outbox_doubt count. Without it, the consumer would repeat the call instead
--- of waiting for an operator.
+-- Returns the idempotency keys in the service's export whose events are still scheduled or unpublished after a restore. Includes only
+-- events with the attribute outbox_doubt, which makes the consumer wait for an operator instead of repeating the call.
 WITH event AS (
   SELECT id, topic_name, payload, doubt || attributes AS attributes
   FROM pubsub_outbox_scheduled, outbox_scheduled_doubt(scheduled_at, due_at)

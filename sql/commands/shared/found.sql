@@ -3,8 +3,8 @@
 WITH asked AS (
   SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
 )
--- The id of a group of failures counts as found only if an earlier repair has emptied the group. If the group still has members and this
--- repair changed none, it belongs to another topic or consumer.
+-- A group of failures counts as already repaired only if it is in the audit trail and is now empty. If it still has failures, the repair has
+-- skipped them because they belong to another topic or consumer.
 SELECT EXISTS (SELECT FROM asked
                WHERE EXISTS (SELECT FROM twinbox_audit WHERE asked.id = ANY (groups))
                  AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))

@@ -1,4 +1,4 @@
--- Explains why a repair of a group of failures changed nothing: the group is empty, or outside the repair's scope.
+-- Explains why repairing a group of failed messages or events changed nothing, for example because they belong to another consumer.
 SELECT coalesce(
   (SELECT CASE
             WHEN part <> :side THEN format('it is a group in the %s. failures says which repairs apply', part)

@@ -1,4 +1,4 @@
--- Reads the rows that this transaction has written, and counts those that it has deleted since deleted-rows.sql.
+-- Returns the rows that a test's transaction has written, and how many it has deleted. Deletions are counted from when deleted-rows.sql ran.
 WITH changed AS (
   SELECT CASE relname WHEN 'pubsub_outbox_done' THEN 'pubsub_outbox_cancelled' ELSE CAST(CAST(t.relid AS regclass) AS text) END AS name,
          n_tup_del - coalesce(b.deleted, 0) AS deleted

@@ -1,4 +1,4 @@
--- Begins a transaction that PostgreSQL refuses to commit. If something ends it, all later transactions of the session are read-only.
+-- Begins a transaction that PostgreSQL refuses to commit. Later transactions in the session are read-only, in case the tested SQL ends this one.
 SET default_transaction_read_only = on;
 COMMIT AND CHAIN;
 -- Make COMMIT fail. PostgreSQL runs the query of a WITH HOLD cursor at commit, and this query always raises an error. A failing deferred

@@ -11,7 +11,7 @@
             steps:
               - process:
                   id: attempt-memory
-                  description: Stores a huge message as a dead letter before trying it, so that an out-of-memory crash is not repeated
+                  description: Stores a huge message as a dead letter before processing it, so that it is not retried if the process runs out of memory
                   ref: messageMemory
               - filter:
                   id: attempt-has-call

@@ -29,7 +29,7 @@
                   method: adjust
               - to:
                   id: publish-send
-                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if Pub/Sub neither accepted nor rejected any
+                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if the outcome of every event is unknown
                   uri: google-pubsub
                   parameters:
                     projectId: "{{google.cloud.project}}"

@@ -126,7 +126,7 @@ class ArchiveIT {
   }
 
   @Test
-  void anArgumentArrivesAsTypedWithoutAUtf8Locale() throws IOException {
+  void aNonAsciiArgumentIsPreservedEvenIfTheLocaleIsNotUtf8() throws IOException {
     for (String locale : List.of("LC_ALL=C", "LANG=C.UTF-8 LC_TIME=xx_XX")) {
       assertThat(run(2, locale + " twinbox $'M\\303\\274ller/2'"))
           .contains("Unknown command Müller/2");

@@ -14,7 +14,6 @@ class PackagesTest {
 
   private static final Pattern TABLE_ROW = Pattern.compile("(?m)^\\| `([a-z.]+)` \\|");
 
-  /** Matches a Twinbox package in a package declaration, an import or a qualified name. */
   private static final Pattern PACKAGE =
       Pattern.compile("\\b(io\\.twinbox(?:\\.[a-z]+)*)(?:;|\\.[A-Z])");
 

@@ -55,7 +55,6 @@ class TopicsTest {
         result.test(), () -> assertThat(result).isEqualTo(new Result(result.test(), List.of())));
   }
 
-  /** Edits a mistake into a copy of the invoices topic, and returns the failures of its tests. */
   private static List<String> mistakes(Path topic, String file, String correct, String mistaken)
       throws Exception {
     FileSystemUtils.copyRecursively(Path.of("topics/invoices"), topic);

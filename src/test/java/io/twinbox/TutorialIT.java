@@ -197,10 +197,7 @@ class TutorialIT {
     return match.group(1);
   }
 
-  /**
-   * Compares a command's output with the tutorial. There, a line of only {@code …} matches any
-   * lines, and {@code …} within a line matches any text.
-   */
+  /** Compares output with the tutorial, where … matches any text, or any lines if it is alone. */
   private static void assertShown(String command, String actual, String shown) {
     String pattern =
         comparable(shown)
@@ -216,7 +213,6 @@ class TutorialIT {
         .isTrue();
   }
 
-  /** Masks the parts of the output that vary: ids, ports, elapsed seconds and column widths. */
   private static String comparable(String output) {
     return output
         .lines()

@@ -123,8 +123,8 @@ final class AddEnvironmentCommand implements Callable<Integer> {
             .replace("k8s/environment\n", "k8s/environment\n" + folders)
             .replace(" twinbox/k8s/", " ../" + first + "/twinbox/k8s/")
             .replace("namespace: twinbox", "namespace: " + namespace());
-    // The new environment gets a copy of the original environment's cluster.tf. So the name of its
-    // container image must have the same registry location as in the original environment.
+    // Keep the original environment's container registry location, because its cluster.tf is copied
+    // to the new environment.
     Matcher registry = REGISTRY.matcher(firstOverlay());
     if (registry.find() && Files.exists(first.dir().resolve("cluster.tf"))) {
       overlay = REGISTRY.matcher(overlay).replaceFirst(registry.group());

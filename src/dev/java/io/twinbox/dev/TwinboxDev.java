@@ -40,7 +40,6 @@ public final class TwinboxDev implements LocalBackends {
     }
   }
 
-  /** Returns the shell command line that runs the named Twinbox command from any folder. */
   static String command(String name) {
     return Shell.anywhere() + " " + name;
   }

@@ -41,7 +41,7 @@ public final class Backends implements AutoCloseable {
   /** The BigQuery stand-in, or null if the local run executes no query. */
   public final LocalBigQuery bigQuery;
 
-  /** Starts the backends. If {@code devServer} is null, an embedded PostgreSQL uses the port. */
+  /** Starts the backends. Without a {@code devServer}, also starts PostgreSQL on {@code port}. */
   Backends(int port, String devServer, boolean needsBigQuery) {
     bigQuery = needsBigQuery ? LocalBigQuery.start(PROJECT) : null;
     postgres = devServer == null ? LocalPostgres.start(port) : null;
@@ -123,7 +123,6 @@ public final class Backends implements AutoCloseable {
     return "projects/%s/%s/%s".formatted(PROJECT, kind, name);
   }
 
-  /** How many messages the consumer has not acknowledged yet. */
   int backlog(Folder consumer) {
     return pubSub.stats().backlog(path("subscriptions", consumer.subscription()));
   }

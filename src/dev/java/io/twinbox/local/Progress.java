@@ -71,7 +71,7 @@ final class Progress {
     return true;
   }
 
-  /** Returns whether any events were stuck when the local run was last idle. */
+  /** Returns whether any events were stuck when {@code twinbox run} last ran out of work. */
   boolean hasProblems() {
     return hasProblems;
   }

@@ -122,11 +122,7 @@ public final class ProjectRun implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts or restarts the project. On failure, prints the reason and returns false.
-   *
-   * @param isFresh whether to replace the backends with new, empty ones
-   */
+  /** Starts or restarts the project, with empty backends if fresh. Returns false on failure. */
   synchronized boolean start(boolean isFresh) {
     stop(isFresh);
     try {

@@ -56,7 +56,6 @@ public final class RunRecord implements AutoCloseable {
           .orElseGet(() -> contains(dir));
     }
 
-    /** Returns whether the run was started in this folder, and runs only folders inside it. */
     boolean wasStartedAbove(Path dir) {
       return Folders.real(dir).toString().equals(startedIn)
           && roots.stream().allMatch(root -> Path.of(root).startsWith(startedIn));

@@ -24,11 +24,10 @@ final class PauseWait {
     this.err = err;
   }
 
-  /** Polls the list of pauses until the paused work has stopped, or the timeout has passed. */
   void await(Supplier<List<Map<String, Object>>> pauses, int seconds) throws InterruptedException {
     Instant end = Instant.now().plusSeconds(seconds);
-    // Read the pause's status again before the first check. The earlier status was read before the
-    // pause was committed, so it may miss a process that started in between.
+    // Start by rereading which processes are still running. The previous list dates from before the
+    // pause was committed, so it may miss a process that has started since.
     for (read(pauses); pause.get(RUNNING) != null && Instant.now().isBefore(end); read(pauses)) {
       wasSilent = pause.get("not_responding") instanceof Long processes && processes > 0;
       if (!lastReport.equals(pause.get(RUNNING))) {

@@ -31,8 +31,7 @@ import org.springframework.util.StringUtils;
 record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void print(ReconciledFolder folder) {
-    // Print no next step for events that were traced only as far as "published". The report for
-    // each consumer shows whether they were applied.
+    // Print no advice for published events: each consumer's report shows if they were applied.
     printStates(
         folder.states.stream()
             .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)

@@ -27,17 +27,15 @@ import org.springframework.util.StringUtils;
 /** Reconciles one topic or consumer. Its differences are readable until this object is closed. */
 final class ReconciledFolder implements AutoCloseable {
 
-  /** Above this many events, the lookup takes more than a few seconds, so progress is printed. */
+  /** Reconciling more events than this is slow enough to need a progress message. */
   private static final long MANY_EVENTS = 100_000;
 
   final Path dir;
   final List<State> states = new ArrayList<>();
   final List<Balance> balances = new ArrayList<>();
 
-  /** Notes for the report that say what was not compared, and why. */
   final List<String> notes = new ArrayList<>();
 
-  /** The error that prevented reconciling the folder, or null. */
   String error;
 
   /**
@@ -53,10 +51,7 @@ final class ReconciledFolder implements AutoCloseable {
   private Settlement settled;
   private String topic;
 
-  /**
-   * The time of the oldest source row whose event has not been applied yet, but still could be. The
-   * ledger's amounts from this time on may still change.
-   */
+  /** The time from which the ledger's amounts may still change, because events are pending. */
   private Instant openSince = Instant.MIN;
 
   /**
@@ -139,7 +134,7 @@ final class ReconciledFolder implements AutoCloseable {
     return !KeyProperties.of(settings).parts().equals(List.of(KeyProperties.OUTBOX_ID));
   }
 
-  /** Traces events from BigQuery through outbox and inbox, and notes any stage that is skipped. */
+  /** Checks that the source's events have reached the outbox and, where possible, the inbox. */
   private void followEvents(
       Environment settings, Connection outbox, Instant until, int limit, TotalsReconciler ledger)
       throws InterruptedException {
@@ -216,7 +211,6 @@ final class ReconciledFolder implements AutoCloseable {
     return name.equals(topic) && Folders.hasQuery(dir);
   }
 
-  /** Returns the number of events that are still in flight. */
   long pending() {
     return states.stream().filter(State::pending).mapToLong(State::events).sum();
   }

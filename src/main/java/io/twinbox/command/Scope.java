@@ -32,10 +32,7 @@ final class Scope {
   private static final Set<String> FOR_EACH_TOPIC =
       Set.of("overview", "per-minute", "produce-rejects", "produce-runs");
 
-  /**
-   * The command {@code search} may stop counting after this many matching event keys. So a total of
-   * this size or more may be too low.
-   */
+  /** The number of matches at which the command {@code search} may stop counting. */
   private static final int MANY_KEYS = 1000;
 
   private final SqlFile file;
@@ -58,14 +55,12 @@ final class Scope {
     return (topic + consumer).isEmpty() && file.isBuiltIn() && FOR_EACH_TOPIC.contains(file.name());
   }
 
-  /** Runs the operation. If it needs a topic and none is selected, runs it for every topic. */
   Result run(Databases databases, Look look) throws SQLException {
     if (!isForEachTopic()) {
       return look.with(settings);
     }
-    // Put the empty topic name last. It is recorded for consumers whose messages are not published
-    // by Twinbox. An empty name selects all consumers, so the rows that earlier topics have already
-    // returned are dropped below.
+    // Consumers of messages from outside Twinbox have an empty topic name. Query that name last,
+    // because it matches all consumers, and the loop below must drop the rows it has already seen.
     List<String> topics =
         RecordedName.in(databases).stream()
             .map(RecordedName::topic)
@@ -92,7 +87,7 @@ final class Scope {
         rows, List.of(), false, false, false, leftOut == null ? null : leftOut + rows.size(), null);
   }
 
-  /** Whether every id was found. The operation "event" returns a row even for an unknown id. */
+  /** Whether all requested ids exist. The command {@code event} lists unknown ids too. */
   private static boolean hasFoundAll(Result result) {
     return !result.rows().isEmpty()
         && result.rows().stream()

@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
     footer = "Exits with 1 if a test fails, or if there are no tests.")
 final class TestCommand implements Callable<Integer> {
 
-  /** The name of the result that is reported if a folder's tests cannot be loaded. */
   private static final String LOAD_TEST_NAME = "The tests and the handler can be loaded";
 
   private static final String SKIPPED =

@@ -29,7 +29,6 @@ public final class Edition {
 
   public static final String ALLOWED_HOSTS = "local-run.allowed-hosts";
 
-  /** The setting for an external service's URL. Its name is the same in all consumers. */
   public static final String PROVIDER = "provider.url";
 
   /**
@@ -50,15 +49,15 @@ public final class Edition {
   }
 
   /**
-   * Returns whether the stricter rules of the given edition apply. If a properties file sets
-   * twinbox.edition=0.9, an environment variable cannot lower it.
+   * Returns whether the project has opted into the stricter rules of the given edition. An
+   * environment variable cannot undo twinbox.edition=0.9 in a properties file.
    */
   public static boolean includes(Environment settings, String edition) {
     return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))
         || TopicSettings.inFiles(settings, SETTING).equals(Optional.of(V0_9));
   }
 
-  /** Returns whether cost-related settings are required. A local run is free, so it is exempt. */
+  /** Returns whether settings that guard against costs are mandatory. Local runs are exempt. */
   public static boolean requiresSettings(Environment settings) {
     return includes(settings, V0_7) && !settings.containsProperty(STAND_IN);
   }
@@ -77,7 +76,6 @@ public final class Edition {
         .map(Finding::asNoteInEveryEdition);
   }
 
-  /** Returns a finding if the folder has a query but no start time (twinbox.produce.from). */
   public static Optional<Finding> missingStart(Environment settings) {
     return unlessSet(
         Folders.hasQuery(TopicSettings.folder(settings)),
@@ -88,7 +86,6 @@ public final class Edition {
         "twinbox.produce.first-watermark");
   }
 
-  /** Returns a finding if the consumer has a call but lacks twinbox.consume.repeat-call. */
   public static Optional<Finding> missingRepeatCall(Environment settings) {
     return unlessSet(
         Folders.hasCall(TopicSettings.folder(settings)),
@@ -140,7 +137,6 @@ public final class Edition {
     return values.size() > (SettingNames.hasDefault(setting) ? 1 : 0) && !values.get(0).isEmpty();
   }
 
-  /** Returns the setting's values in order of precedence. Unknown placeholders are kept. */
   private static List<String> values(Environment settings, String setting) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(setting);
     return StreamSupport.stream(ConfigurationPropertySources.get(settings).spliterator(), false)

@@ -44,10 +44,6 @@ final class HiddenCharacterCheck {
     return Stream.of(NAME_SETTINGS, TEXT_SETTINGS).flatMap(Set::stream).collect(Collectors.toSet());
   }
 
-  /**
-   * Checks a value in topic.properties for hidden characters. {@code written} is the raw text from
-   * the file, with its backslash escapes still in place.
-   */
   static Optional<Finding> check(String file, int line, String name, String written) {
     String visible = written.replaceAll("\\\\([utnrf]|\\W)", "x");
     String problem =
@@ -71,7 +67,6 @@ final class HiddenCharacterCheck {
                 : "Write `%s`.".formatted(correct)));
   }
 
-  /** Checks the value of an environment variable for hidden characters. */
   static Optional<Finding> check(String name, String value) {
     String problem = problem(name, value);
     if (problem == null) {
@@ -109,7 +104,6 @@ final class HiddenCharacterCheck {
         : null;
   }
 
-  /** Detects a full path, such as projects/p/topics/invoices, copied from Google Cloud. */
   private static boolean isPath(String name, String value) {
     return name.matches("(topic|subscription)\\.name") && value.contains("/");
   }
@@ -132,7 +126,6 @@ final class HiddenCharacterCheck {
     return properties.getProperty("value");
   }
 
-  /** Formats a name=value line, with Unicode escapes for spaces, quotes and special characters. */
   private static String setting(String name, String value) {
     return name
         + "="

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 /** Warns about options of Camel's Pub/Sub and BigQuery endpoints that Twinbox ignores. */
 public final class IgnoredOptions {
 
-  /** The options that do have an effect: Camel's generic options, and the destination. */
+  /** The endpoint options that Twinbox honours: Camel's generic ones, and the destination. */
   private static final Set<String> EFFECTIVE =
       Set.of(
           "bridgeErrorHandler",

@@ -37,7 +37,6 @@ public record KeyProperties(
     return bound;
   }
 
-  /** Returns the parts of the message key, from the setting `key` or else `key-attribute`. */
   public List<String> parts() {
     return key.equals(OUTBOX_ID)
         ? List.of("attributes." + keyAttribute)

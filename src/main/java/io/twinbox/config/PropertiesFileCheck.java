@@ -33,7 +33,6 @@ public final class PropertiesFileCheck {
 
   private PropertiesFileCheck() {}
 
-  /** Rewrites keys written as environment variables (TOPIC_NAME) to properties (topic.name). */
   static String rename(String text) {
     return VARIABLE
         .matcher(text)
@@ -58,7 +57,6 @@ public final class PropertiesFileCheck {
     return settings;
   }
 
-  /** Returns the number of the last line that sets the property, or 1 if no line does. */
   public static int line(Path file, String name) {
     return parse(TopicFile.read(file)).stream()
         .filter(setting -> SettingNames.canonical(setting.name()).equals(name))

@@ -23,14 +23,12 @@ public final class QueryText {
 
   private static final Pattern SETTING = Pattern.compile("\\{\\{([a-zA-Z][\\w.-]*+)}}");
 
-  /** Matches an identifier that contains a placeholder, such as shop_{{stage}}. */
   private static final Pattern WORD =
       Pattern.compile("(?<![\\w-])[\\w-]*+(?:" + SETTING + "[\\w-]*+)++");
 
   private static final Pattern NAME = Pattern.compile("\\w++(?:[.:-]\\w++)*+");
   private static final Pattern POSITION = Pattern.compile("(?<=\\.sql:)(\\d+):(\\d+)");
 
-  /** The position of a substituted identifier, and its length after and before substitution. */
   private record Replacement(int line, int column, int length, int originalLength) {}
 
   private final Path file;
@@ -74,7 +72,6 @@ public final class QueryText {
     }
   }
 
-  /** Returns the names of the settings that a file uses. */
   public static List<String> settingsIn(Path file) {
     String text = TopicFile.read(file);
     return words(text, code(text)).stream()
@@ -88,7 +85,7 @@ public final class QueryText {
     return new SqlText(text, SqlText.Dialect.BIGQUERY).code();
   }
 
-  /** Finds identifiers with placeholders, also in backticks, but not in strings or comments. */
+  /** Finds the SQL identifiers that contain a setting's placeholder. Skips strings and comments. */
   private static List<MatchResult> words(String text, String code) {
     StringBuilder uses = new StringBuilder(code);
     for (Matcher use = SETTING.matcher(text); use.find(); ) {
@@ -121,7 +118,7 @@ public final class QueryText {
     return value;
   }
 
-  /** Maps the column in an error message back to the file before placeholders were filled. */
+  /** Corrects the column number in a query error, which filling in placeholders has shifted. */
   public String relocate(String error) {
     return POSITION
         .matcher(error)

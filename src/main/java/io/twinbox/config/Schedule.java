@@ -28,10 +28,7 @@ public final class Schedule {
               .replace("VALUE", "(\\d\\d?|[A-Z]{3})")
               .replace("DAY", "([0-6]|[A-Z]{3})"));
 
-  /**
-   * A schedule is validated by checking its run times after this date. The date is fixed, so that a
-   * schedule that is valid today is still valid next year.
-   */
+  /** Validation checks run times from this fixed date, so that its result never changes. */
   private static final Instant CHECKED_FROM = Instant.parse("2027-01-01T00:00:00Z");
 
   /** How many daylight saving changes to check: two a year, over the 28-year calendar cycle. */
@@ -42,7 +39,6 @@ public final class Schedule {
   private final ZoneId zone;
   private final CronExpression expression;
 
-  /** Parses a schedule, and throws a {@link StartupException} if it is invalid. */
   public Schedule(String setting) {
     text = setting.strip().replaceAll("\\s+", " ");
     String full = isDefault() || isOnDemand() ? DEFAULT : text;

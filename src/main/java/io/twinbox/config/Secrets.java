@@ -25,7 +25,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
  * Resolves property placeholders in routes. A value from outside the properties files may be a
- * secret, so its trailing line break is removed, and it is protected from placeholder parsing.
+ * secret. Its trailing line break is removed, and it is not searched for further placeholders.
  */
 public final class Secrets extends DefaultPropertiesParser {
 
@@ -52,8 +52,8 @@ public final class Secrets extends DefaultPropertiesParser {
           "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
   /**
-   * Matches the names of Twinbox's own settings. A trailing line break is never removed from their
-   * values, because event ids are computed from some of them.
+   * Matches the names of Twinbox's own settings. Their values keep any trailing line break, because
+   * some are used to compute event ids, which must not change.
    */
   private static final Pattern OWN_NAME =
       Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
@@ -125,14 +125,13 @@ public final class Secrets extends DefaultPropertiesParser {
   }
 
   /**
-   * Keeps the trailing line breaks of the settings that an idempotency key's expression uses.
-   * Trimming them, as for other settings, would change the key.
+   * Stops trailing line breaks from being trimmed off the settings that the expression uses. The
+   * expression builds an idempotency key, which trimming would change.
    */
   public void keepLineBreaks(String expression) {
     USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
   }
 
-  /** Returns the potential secrets that occur in a text whose placeholders have been resolved. */
   public List<Value> in(String text) {
     return values.values().stream()
         .filter(value -> !value.text.isEmpty() && text.contains(value.text))
@@ -192,15 +191,13 @@ public final class Secrets extends DefaultPropertiesParser {
   }
 
   /**
-   * Returns the value of {@code name}, which is {@code setting} itself or a placeholder in its
-   * value. If the value may be a secret, its braces and backslashes are hidden from the placeholder
-   * parser.
+   * Looks up the property {@code name} while {@code setting} is being resolved. Braces and
+   * backslashes in a possible secret are masked, so that they are not parsed as placeholders.
    */
   private String find(String setting, String name) {
     Object value = null;
-    // A value from a properties file is not treated as a secret. To find out where the value comes
-    // from, look beyond the first property source that has it: Spring Boot's first source may be
-    // just a combined view of all the others.
+    // Values from properties files are not secrets. Check every property source for the value,
+    // because Spring Boot's first source may be just a combined view of the others.
     for (PropertySource<?> source : settings.getPropertySources()) {
       Object own = source.getProperty(name);
       value = value == null ? own : value;
@@ -220,11 +217,7 @@ public final class Secrets extends DefaultPropertiesParser {
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);
   }
 
-  /**
-   * Returns whether the value refers to other settings, rather than being a secret that happens to
-   * contain braces. That is assumed if it has placeholders, and each holds a plausible setting
-   * name.
-   */
+  /** Tells references to other settings apart from a secret that happens to contain braces. */
   private boolean refersToSettings(String value) {
     List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
     return !names.isEmpty()

@@ -57,7 +57,6 @@ public final class SettingNames {
     return name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "_");
   }
 
-  /** Reports a name that begins with "twinbox" but is not a setting. */
   static Optional<Finding> findUnknown(String file, int line, String name) {
     String letters = letters(name);
     if (!letters.startsWith("twinbox") || KNOWN.containsKey(letters)) {
@@ -77,10 +76,7 @@ public final class SettingNames {
             "Did you mean %s?".formatted(file.isEmpty() ? variable(nearest) : nearest)));
   }
 
-  /**
-   * Returns whether an environment variable looks like a misspelled or removed setting. An
-   * unrelated variable, such as TWINBOX_VERSION in a CI job, does not.
-   */
+  /** Returns whether an environment variable looks like a misspelled or removed setting. */
   static boolean isNearSetting(String variable) {
     String letters = letters(variable);
     String nearest = nearest(letters);

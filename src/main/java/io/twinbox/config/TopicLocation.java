@@ -13,8 +13,8 @@ import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.io.ResourceLoader;
 
 /**
- * Resolves {@code topic:NAME} to a file in the topic's folder. In a plain {@code file:} location,
- * Spring would read the folder's path as a URL, a list and a pattern.
+ * Resolves {@code topic:NAME} to a file in the topic's folder. Spring's own {@code file:} prefix
+ * would misread a path with special characters, such as a comma or an asterisk.
  */
 class TopicLocation implements ConfigDataLocationResolver<StandardConfigDataResource> {
 

@@ -63,14 +63,12 @@ public final class TopicSettings {
     return source.getName().startsWith("Config ");
   }
 
-  /** Returns a setting's non-empty value from the properties files, ignoring any override. */
   public static Optional<String> inFiles(Environment settings, String name) {
     return find(settings, name, TopicSettings::isFile)
         .map(settings::resolvePlaceholders)
         .filter(value -> !value.isEmpty());
   }
 
-  /** Returns a copy of the settings in which the entries of {@code others} take precedence. */
   public static Environment with(Environment settings, Map<String, Object> others) {
     MutablePropertySources sources =
         new MutablePropertySources(((ConfigurableEnvironment) settings).getPropertySources());
@@ -78,15 +76,10 @@ public final class TopicSettings {
     return new AbstractEnvironment(sources) {};
   }
 
-  /** Returns the folder of the topic or consumer that these settings are for. */
   public static Path folder(Environment settings) {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
   }
 
-  /**
-   * Returns the name under which the command {@code reconcile} stores this folder's results. It is
-   * the consumer's name, or TOPIC/SOURCE for a folder that has a query and no consumer.
-   */
   public static String reconciledAs(Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
     return consumer.isEmpty() && Folders.hasQuery(folder(settings))

@@ -27,9 +27,8 @@ final class Delivery implements SafeCopyProperty {
     void attempt(Delivery delivery);
 
     /**
-     * Returns false once this source of messages is stopping. Messages from Pub/Sub that still wait
-     * for a worker are then nacked. If saving a message in the database fails, that is no longer
-     * retried.
+     * Returns false once this message source is shutting down. Waiting Pub/Sub messages are then
+     * nacked, and failed attempts to store a message are no longer retried.
      */
     boolean isOpen();
 
@@ -38,10 +37,7 @@ final class Delivery implements SafeCopyProperty {
       return false;
     }
 
-    /**
-     * Whether the transaction that applies this message may also claim the next stored message that
-     * has the same ordering key.
-     */
+    /** Whether this message's transaction may claim the next stored message of its ordering key. */
     default boolean mayTakeNext() {
       return false;
     }
@@ -72,7 +68,6 @@ final class Delivery implements SafeCopyProperty {
 
   final CallOutcome call = new CallOutcome();
 
-  /** The permit to call the external service, which is acquired before the attempt. */
   Permit permit;
 
   /**
@@ -108,7 +103,7 @@ final class Delivery implements SafeCopyProperty {
       // on the first attempt too, so that the handler sees the same on every attempt.
       exchange.getMessage().removeHeader(GooglePubsubConstants.ORDERING_KEY);
     }
-    // Use a safe-copy property, which a handler's removeProperties step cannot remove.
+    // Unlike a normal Camel property, this one survives a handler's removeProperties step.
     exchange.getExchangeExtension().setSafeCopyProperty(PROPERTY, this);
   }
 
@@ -117,15 +112,13 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * Returns this message's ordering key if it must wait for any stored messages with that key, or
-   * else null. A message that is itself stored need not wait, because it is only picked up once no
-   * earlier one is left.
+   * Returns the ordering key to check for earlier stored messages, or null if no check is needed. A
+   * stored message needs none, because it only runs once it is first in line.
    */
   String waitsFor() {
     return isStored() || !keepsOrder ? null : Messages.orderingKey(message);
   }
 
-  /** Returns the error with which this message is held back behind an earlier stored message. */
   RetryException notInTurn() {
     return new RetryException(
         Retry.IN_TURN,
@@ -133,9 +126,8 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * Returns the error for a message that was not applied exactly once because a user has edited the
-   * built-in routes. The message is not retried: retries bypass the route {@code consume}, so they
-   * would also bypass any filter that the user has added there.
+   * Returns the error for when a user's edit of the built-in routes skips or repeats a message. It
+   * forbids retries, because they would bypass any filter added to {@code consume.camel.yaml}.
    */
   static RetryException mishandled() {
     return new RetryException(
@@ -157,9 +149,6 @@ final class Delivery implements SafeCopyProperty {
     return memory;
   }
 
-  /**
-   * Makes this message's next attempt run in a transaction of its own, after its batch has failed.
-   */
   void stopSharing() {
     mayShare = false;
   }
@@ -177,7 +166,6 @@ final class Delivery implements SafeCopyProperty {
     return committed || postponed;
   }
 
-  /** Marks the message as stored for a later attempt. */
   void postpone() {
     postponed = true;
   }

@@ -61,7 +61,6 @@ class Doubts {
     }
   }
 
-  /** Throws if a restore prevents the message from being applied now. */
   void admit(Delivery delivery) {
     requireNoHold(delivery);
     if (!delivery.isStored() && mayBeInDoubt(delivery)) {
@@ -70,9 +69,9 @@ class Doubts {
   }
 
   /**
-   * Marks the message's call as in doubt if a database restore may have erased the record of it.
-   * Checking only when a message is stored is not enough: at that time, Twinbox may not have known
-   * that the consumer calls an external service.
+   * Blocks the message's external call if it may already have been made before a database restore.
+   * The same check runs when a message is stored, but at that time Twinbox may not yet know that
+   * the consumer makes calls.
    */
   void beforeCall(Delivery delivery) {
     admit(delivery);
@@ -83,7 +82,6 @@ class Doubts {
     }
   }
 
-  /** Makes dead letters of the newly stored messages that a restore has left in doubt. */
   void afterStoring(List<Delivery> messages, List<String> added) {
     if (!added.isEmpty()
         && messages.stream().anyMatch(this::mayBeInDoubt)

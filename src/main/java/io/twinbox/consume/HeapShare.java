@@ -12,17 +12,15 @@ public final class HeapShare {
     bytes = Runtime.getRuntime().maxMemory() / consumers;
   }
 
-  /** Returns the bytes for the payloads of messages that have been received. */
   long forPayloads() {
     return Math.min(bytes / 10, 100_000_000);
   }
 
-  /** Returns the bytes for messages that are being applied. */
+  /** Returns how many bytes of heap all running handlers may use together. */
   long forHandlers() {
     return bytes / 3;
   }
 
-  /** Whether a message that needs this many bytes might crash the process. */
   boolean isRisky(long needed) {
     return needed > bytes / 2;
   }

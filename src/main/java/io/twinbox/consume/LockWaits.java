@@ -79,11 +79,7 @@ class LockWaits {
     return maxTransactions;
   }
 
-  /**
-   * Watches the current transaction until it ends.
-   *
-   * @param delivery null if the transaction is shared
-   */
+  /** Monitors the current transaction's lock waits. {@code delivery} is null for a batch. */
   void watch(Connection connection, Delivery delivery) {
     // Ask the server for the backend's pid, because a pooler gives the driver a made-up one.
     int pid =
@@ -128,8 +124,7 @@ class LockWaits {
     if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.maxWait.toNanos())) {
       return;
     }
-    // Look for lock waits less often while there are none. This delay is undone below if a
-    // statement is waiting.
+    // Postpone the next check for lock waits, unless the query below finds a waiting statement.
     nextCheck = now + MAX_BATCH_WAIT.toNanos();
     try {
       List<Boolean> waiting =

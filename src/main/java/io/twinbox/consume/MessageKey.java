@@ -37,10 +37,7 @@ public class MessageKey implements Expression {
   private final List<String> parts;
   private final List<String> fields;
 
-  /**
-   * The name of the attribute that holds the message key. It is null if the key has several parts,
-   * or does not come from an attribute.
-   */
+  /** The attribute that holds the whole message key, or null if no single attribute does. */
   private final String attribute;
 
   public MessageKey(KeyProperties properties) {
@@ -84,17 +81,13 @@ public class MessageKey implements Expression {
         : Hashing.sha256().hashString(list, UTF_8).toString();
   }
 
-  /**
-   * Writes the given message key into the attribute that normally carries it. This lets the handler
-   * see a key that an operator has assigned to a stored message.
-   */
+  /** Sets the message key attribute, so that the handler sees a key that an operator assigned. */
   public PubsubMessage withKey(PubsubMessage message, String key) {
     return attribute == null || key == null
         ? message
         : message.toBuilder().putAttributes(attribute, key).build();
   }
 
-  /** Returns the error text for a message that has no usable key. */
   public String requirement() {
     if (attribute != null) {
       return "The message's attribute '%s' must contain its message key: 1 to %d bytes, not blank, without NUL"

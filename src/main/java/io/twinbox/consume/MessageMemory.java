@@ -33,7 +33,7 @@ class MessageMemory implements Processor {
   /** The heap needed per byte of payload, for copies as bytes, string, parser buffer and SQL. */
   private static final int COPIES = 8;
 
-  /** How much larger than its text a parsed document can be. */
+  /** A parsed document needs at most this many times the memory of its text. */
   private static final int MAX_GROWTH = 40;
 
   private static final JsonFactory JSON = new JsonFactory();

@@ -45,8 +45,8 @@ final class MessageScheduler {
   }
 
   /**
-   * How many messages may wait in memory while a stored message with their ordering key is applied.
-   * It also limits how many waiting messages are saved to the database in one batch.
+   * The maximum number of messages that wait in memory behind a stored message with the same
+   * ordering key. It is also the batch size for saving waiting messages to the database.
    */
   private static final int MAX_HELD_BACK = 100;
 
@@ -98,14 +98,13 @@ final class MessageScheduler {
     } else if (!delivery.isStored()) {
       queue.messages.addLast(delivery);
     } else if (queue.head().isStored() && queue.messages.size() <= MAX_HELD_BACK) {
-      // The queue's head is a stored message that has just been applied, and release() is about to
-      // remove it. `delivery` is the next stored message with that ordering key, so it must run
-      // before the queued messages from Pub/Sub.
+      // Stored messages must run before Pub/Sub messages with the same ordering key, so add this
+      // one at the front. The current head is already applied, and release() will remove it.
       queue.messages.addFirst(delivery);
     } else {
-      // This ordering key's queue is busy, so give the stored message a separate queue. The order
-      // is still safe: the database does not let the key's messages from Pub/Sub overtake a stored
-      // one. They are stored too, instead of piling up in memory.
+      // The queue for this ordering key is busy, so give the stored message its own queue. Newer
+      // messages in the busy queue cannot overtake it: the database holds them back. They then wait
+      // in the database instead of piling up in memory.
       makeReady(new KeyQueue(null, new ArrayDeque<>(List.of(delivery))));
     }
   }
@@ -233,9 +232,8 @@ final class MessageScheduler {
   }
 
   /**
-   * Tries to get a call permit for the queue's first message, and returns whether the message may
-   * start. A stored message already has a permit. A held-back message needs none, because it will
-   * only be stored.
+   * Returns whether the rate limiter lets the queue's first message start. A stored message has
+   * already passed the limiter. A held-back message is exempt, because it will only be stored.
    */
   private boolean acquirePermit(KeyQueue queue) {
     Delivery first = queue.head();
@@ -273,7 +271,7 @@ final class MessageScheduler {
     }
   }
 
-  /** Returns how long to wait: at most 50 ms, because releasing a permit wakes nobody. */
+  /** The wait is at most 50 ms, because no thread is woken when a throttle permit becomes free. */
   private long nanosUntilPermit() {
     long nanos = pause.allowsWork() ? throttle.nanosUntilPermit() : Long.MAX_VALUE;
     return Longs.constrainToRange(nanos, 2_000_000, 50_000_000);

@@ -44,7 +44,6 @@ class StatementCheck implements HealthIndicator {
     statements = folder.statements();
   }
 
-  /** Returns whether the process may start consuming messages. */
   synchronized boolean passes() {
     if (!isOn || hasPassed) {
       return true;

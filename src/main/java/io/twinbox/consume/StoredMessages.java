@@ -55,7 +55,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   private final Duration pollInterval;
   private volatile Consumer replay;
 
-  /** The permits that the current poll has acquired, but not yet given to a message. */
+  /** Rate-limit permits that were acquired in advance, for the stored messages being fetched. */
   final Queue<Permit> permits = new ConcurrentLinkedQueue<>();
 
   private int inProgress;
@@ -120,7 +120,6 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return permits.size();
   }
 
-  /** Hands the stored messages that {@code take.sql} has claimed to the workers. */
   public void start(@Body List<Map<String, Object>> rows) {
     rows.forEach(row -> start(row, permits, System.nanoTime() + TIME_SLICE.toNanos()));
     if (!rows.isEmpty()) {
@@ -146,7 +145,6 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     bytesInProgress += change * (long) ((byte[]) row.get("payload")).length;
   }
 
-  /** Turns a row back into the message that the subscription delivered. */
   private Delivery toDelivery(Map<String, Object> row, StoredSource source) {
     Map<String, String> attributes;
     try {

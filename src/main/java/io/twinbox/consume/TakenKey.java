@@ -40,7 +40,6 @@ final class TakenKey implements TransactionSynchronization {
     return key;
   }
 
-  /** Returns the message's key state, or null if the message is not in the current transaction. */
   static TakenKey of(Delivery delivery) {
     return (TakenKey) TransactionSynchronizationManager.getResource(delivery);
   }
@@ -65,7 +64,6 @@ final class TakenKey implements TransactionSynchronization {
     delivery.committed();
   }
 
-  /** Wraps the step that runs the handler, so that it runs only once, and only for a new key. */
   static Processor guardHandler(Processor step) {
     return new WatchedStep(step, TakenKey::beforeHandler);
   }

@@ -78,12 +78,11 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
         .setAttribute("messaging.destination.subscription.name", subscription)
         .setAttribute("messaging.message.id", delivery.message.getMessageId())
         .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
-        // Assume a duplicate. The outcome is overwritten if the handler runs or the attempt fails.
+        // "duplicate" is the span's default. Running the handler, or failing, overwrites it.
         .setAttribute(OUTCOME, "duplicate")
         .startSpan();
   }
 
-  /** Records a span for a message that is held back, and so is stored without an attempt. */
   void heldBack(Delivery delivery) {
     startSpan(delivery).setAttribute(OUTCOME, "waiting").end();
   }

@@ -76,7 +76,8 @@ class Workers implements DisposableBean {
   private void work() {
     try {
       while (!threads.isShutdown()) {
-        // Messages with calls share no transaction, because a call must precede its transaction.
+        // If the consumer calls an external service, do not batch messages into one transaction,
+        // because each message's call must happen before its transaction begins.
         List<Assignment> assignments = scheduler.take(calls.hasRoute() ? 1 : shared.size());
         List<Delivery> messages = assignments.get(0).messages();
         if (assignments.size() == 1 && (messages.size() == 1 || messages.get(0).isHeldBack())) {
@@ -120,9 +121,8 @@ class Workers implements DisposableBean {
       // exchange.
       deadLetters.store(delivery, null, e);
     } finally {
-      // Release the permit only if the consumer calls an external service. Other consumers use
-      // permits just to let stored messages and messages from Pub/Sub take turns, and a released
-      // permit would not count as a turn.
+      // Without an external service, permits only make stored and new messages take turns. Do not
+      // release such a permit, because the turn would then not count.
       if (calls.hasRoute()) {
         delivery.permit.release();
       }

@@ -40,7 +40,8 @@ public final class FirstQuery {
   }
 
   private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
-    // Auto-commit keeps the driver from sending its own BEGIN. Turning it off does not commit.
+    // The query has its own BEGIN, so turn on auto-commit to keep the driver from sending another.
+    // Turning auto-commit off again does not end the transaction.
     driver.setAutoCommit(true);
     try {
       query.execute();

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects and upgrades the schema of Twinbox 0.1.0, whose migrations have today's version numbers
- * but different content. Only the migration job upgrades it; other processes refuse to start.
+ * Detects and upgrades the schema of Twinbox 0.1.0, whose migration numbers were later reused for
+ * other migrations. Only the migration job upgrades it; other processes refuse to start.
  */
 public final class FirstVersion {
 
@@ -26,7 +26,6 @@ public final class FirstVersion {
 
   private FirstVersion() {}
 
-  /** Throws if the database still has the schema of Twinbox 0.1.0. */
   static void refuse(DataSource database) {
     if (isIn(database)) {
       throw refusal();
@@ -96,7 +95,6 @@ public final class FirstVersion {
     }
   }
 
-  /** Rewrites a migration to tolerate the tables and functions that 0.1.0 has already created. */
   private static String unlessItExists(String migration) {
     return migration
         .replaceAll("(?m)^CREATE (TABLE|INDEX) ", "CREATE $1 IF NOT EXISTS ")

@@ -85,8 +85,8 @@ public final class Hold {
           .params(instance, process)
           .query()
           .singleRow();
-      // A changed database server name counts as a sign of a restore. Pass the name only on the
-      // first check, because old and new pods may use different names during a rollout.
+      // Twinbox suspects a restore if the database server's name changes. Compare the name only
+      // once per process, because old and new pods may use different names during a rollout.
       instance = "";
     } catch (DataAccessException e) {
       if (!SqlState.isSerializationFailure(e)) {
@@ -96,7 +96,7 @@ public final class Hold {
     }
   }
 
-  /** Returns whether a reconnect has found the database on hold since the last refresh. */
+  /** Returns whether a new connection has detected a restore since {@link #refresh} last ran. */
   boolean isUnread() {
     return state.holdsFound != check.holdsFound();
   }

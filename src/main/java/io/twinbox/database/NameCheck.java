@@ -112,13 +112,11 @@ public class NameCheck {
         .list();
   }
 
-  /** Returns query.sql with its placeholders filled, or an empty string if the file is missing. */
   private static String query(Environment settings) {
     Path file = TopicSettings.folder(settings).resolve(QUERY);
     return Files.exists(file) ? new QueryText(file, settings).toString() : "";
   }
 
-  /** Hashes a query, ignoring comments and whitespace. An empty query has an empty hash. */
   private static String hash(String query) {
     if (query.isEmpty()) {
       return "";

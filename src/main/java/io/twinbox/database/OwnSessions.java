@@ -30,10 +30,7 @@ public final class OwnSessions extends DriverManagerDataSource {
       "PgBouncer or another pooler gives each transaction another database session, and Twinbox"
           + " needs its own";
 
-  /**
-   * How many times to test whether a pooler shares one database session between connections. A
-   * single test can miss the sharing if other clients are using the pooler.
-   */
+  /** Repeat the check for shared sessions, as a pooler's other clients can hide the sharing. */
   private static final int LOOKS = 3;
 
   private final Consumer<Pooling> listener;
@@ -105,8 +102,8 @@ public final class OwnSessions extends DriverManagerDataSource {
       }
       return false;
     } catch (SQLException e) {
-      // The second connection can time out just because a pooler in session mode has no free
-      // session. So check only whether the first connection's session has changed.
+      // A failure of the second connection proves nothing: the pooler may just have no free
+      // session. So check only whether the first connection has moved to another session.
       return session(connection) != session;
     }
   }
@@ -129,7 +126,6 @@ public final class OwnSessions extends DriverManagerDataSource {
     }
   }
 
-  /** Accepts the connection pool's login timeout, and passes it on to the JDBC driver. */
   @Override
   public void setLoginTimeout(int seconds) {
     DriverManager.setLoginTimeout(seconds);

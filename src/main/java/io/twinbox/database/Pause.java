@@ -60,15 +60,12 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
    */
   private volatile boolean wasHeld;
 
-  /** Creates an instance that obeys an operator's pause, but not the hold after a restore. */
+  /** Creates a Pause that stops work only when an operator asks, and not after a restore. */
   public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
     this(jdbc, part, name, Hold.ignored(jdbc), clock);
   }
 
-  /**
-   * Tracks the pause of the route set {@code part} for the consumer or topic {@code name}. The
-   * clock must return nanoseconds.
-   */
+  /** Tracks whether a topic's or consumer's route set is paused. The clock is in nanoseconds. */
   Pause(JdbcClient jdbc, String part, String name, Hold hold, LongSupplier clock) {
     this.hold = hold;
     this.jdbc = jdbc;
@@ -99,7 +96,6 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return this;
   }
 
-  /** Writes this process's heartbeat, and reads whether work is paused or on hold. */
   public void refresh() {
     synchronized (reading) {
       long now = clock.getAsLong();
@@ -139,7 +135,6 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     return pause == null && !isStopping && !hold.isHeld() && !wasHeld && !isOlderThan(MAX_AGE);
   }
 
-  /** Refuses new work during a shutdown. Work in progress can still finish. */
   public synchronized void refuseFurtherWork() {
     isStopping = true;
   }
@@ -172,7 +167,7 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
     working--;
   }
 
-  /** Returns who has paused the route set and why, or null if it may run. */
+  /** Returns who has paused this part of Twinbox and why, or null if it is not paused. */
   public String why() {
     if (isOlderThan(BETWEEN_READS)) {
       refresh();

@@ -69,7 +69,6 @@ public class RestoreCheck {
     call = null;
   }
 
-  /** Returns how many times a new connection has found the database on hold after a restore. */
   int holdsFound() {
     return holdsFound.get();
   }

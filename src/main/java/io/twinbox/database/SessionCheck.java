@@ -35,7 +35,6 @@ class SessionCheck implements HealthIndicator, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("session-check-"));
   private volatile Pooling pooling = Pooling.NONE;
 
-  /** Returns a DataSource that checks the pooler's mode, and schedules periodic rechecks. */
   @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   OwnSessions watch(HikariDataSource pool) {
     OwnSessions sessions =

@@ -2,7 +2,7 @@ package io.twinbox.database;
 
 import java.util.List;
 
-/** Gives {@link NameCheck} the SQL parser of the package produce without a dependency on it. */
+/** Lets {@link NameCheck} find a query's tables without depending on the SQL parser's package. */
 public interface TableFinder {
 
   /** Returns the tables that a query reads, each as dataset.table. */

@@ -18,10 +18,7 @@ public class ClaimSize {
 
   private static final int MAX_EVENTS = 2_000;
 
-  /**
-   * The target size of a batch in bytes. It is below the most that read-events.sql reads at once,
-   * to leave room for events that are larger than average.
-   */
+  /** Below the byte limit of read-events.sql, to leave room for larger than average events. */
   private static final long TARGET_BYTES = 8_000_000;
 
   private final Map<String, Integer> byRoute = new ConcurrentHashMap<>();
@@ -30,7 +27,6 @@ public class ClaimSize {
     return byRoute.getOrDefault(exchange.getFromRouteId(), MAX_EVENTS);
   }
 
-  /** Computes the size of the route's next batch from the average size of the events just read. */
   public void adjust(List<Event> events, Exchange exchange) {
     long bytes = events.stream().mapToLong(event -> event.message().getSerializedSize()).sum();
     long fitting = TARGET_BYTES * events.size() / bytes;

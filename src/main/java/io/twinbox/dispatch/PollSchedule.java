@@ -15,10 +15,7 @@ final class PollSchedule {
   private static final long MIN_WAIT = 10;
   private static final long MAX_WAIT_AFTER_SLOW_CLAIM = 2_000;
 
-  /**
-   * The milliseconds of a poll's duration that are put down to network latency. While events are
-   * arriving, only the time beyond this makes the route poll less often.
-   */
+  /** Milliseconds of network latency to ignore when judging if polling a busy outbox is slow. */
   private static final long NETWORK_ALLOWANCE = 10;
 
   private final long interval;

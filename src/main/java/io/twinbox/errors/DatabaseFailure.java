@@ -22,7 +22,7 @@ public record DatabaseFailure(String cause, String advice) {
       "Connect to PostgreSQL itself, or set `pool_mode = session` in PgBouncer. "
           + CLOUD_SQL_POOLER;
 
-  /** Advice for known errors, matched by SQL state and by message, which may not be in English. */
+  /** Advice for known errors. Prefer matching the SQL state, as messages may be translated. */
   private enum Advice {
     SHARED_SESSION(SqlState.SHARED_SESSION, USE_SESSION_MODE),
     POOLER(

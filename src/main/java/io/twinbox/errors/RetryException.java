@@ -7,10 +7,7 @@ public final class RetryException extends RuntimeException {
 
   /** When to retry a stored message. Only {@link #COUNTED} counts towards its limit of attempts. */
   public enum Retry {
-    /**
-     * Nothing has failed, but the message has to wait, for example for an earlier message or after
-     * a restore. Try it as soon as it is the first of its ordering key.
-     */
+    /** The message has not failed. Try it as soon as no earlier message holds it back. */
     IN_TURN(0),
     /** Retry within half a second, however often the message has failed. */
     AT_ONCE(1),

@@ -80,7 +80,6 @@ public final class Folders {
     return nearestWithTopics(absolute(dir)).or(() -> nearestWithTopics(real(dir)));
   }
 
-  /** Returns whether a folder is in a project, is a topic or consumer, or directly contains one. */
   public static boolean mayBelongToProject(Path dir) {
     return project(dir).isPresent()
         || hasOwnFiles(dir)
@@ -107,7 +106,6 @@ public final class Folders {
     return Files.exists(dir.resolve("query.sql"));
   }
 
-  /** Returns each distinct NAME of the folder's NAME.totals.*.sql files. */
   public static List<String> totals(Path dir) {
     return list(dir, "[!.]*.totals.{bigquery,expected,postgres}.sql").stream()
         .map(file -> name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", ""))
@@ -119,7 +117,6 @@ public final class Folders {
     return !list(dir, OWN_FILES).isEmpty();
   }
 
-  /** Returns an error message if a root folder is missing or has no topic, or else null. */
   public static String whyEmpty(List<Path> roots) {
     for (Path root : roots) {
       if (!Files.isDirectory(root)) {
@@ -134,15 +131,10 @@ public final class Folders {
     return null;
   }
 
-  /**
-   * Returns the folder whose query.sql applies: the given folder, or else its parent. If neither
-   * has a query.sql, returns the given folder.
-   */
   public static Path withQuery(Path dir) {
     return !hasQuery(dir) && hasQuery(above(dir)) ? above(dir) : dir;
   }
 
-  /** Returns each business-tables.sql and sample-rows.sql from the Git root down to the folder. */
   public static List<Path> tables(Path dir) {
     List<Path> files = new ArrayList<>(isRepositoryRoot(dir) ? List.of() : tables(above(dir)));
     Stream.of(TABLES, SAMPLE_ROWS).map(dir::resolve).filter(Files::exists).forEach(files::add);
@@ -187,7 +179,6 @@ public final class Folders {
     return path.toAbsolutePath().normalize();
   }
 
-  /** Returns the absolute path, with symlinks resolved if the file exists. */
   public static Path real(Path path) {
     try {
       return path.toRealPath();
@@ -200,7 +191,6 @@ public final class Folders {
     return real(one).equals(real(other));
   }
 
-  /** Returns the root of the Git repository that contains the folder. */
   public static Optional<Path> repository(Path dir) {
     return Stream.iterate(absolute(dir), Objects::nonNull, Path::getParent)
         .filter(folder -> Files.exists(folder.resolve(".git")))

@@ -20,7 +20,7 @@ public final class Includes {
 
   private record Version(Path file, long modified, long size) {}
 
-  /** Caches each script's includes, because large dumps are polled ten times a second. */
+  /** Caches each SQL script's includes, as the file watcher asks for them ten times a second. */
   private static final LoadingCache<Version, List<Path>> INCLUDE_CACHE =
       CacheBuilder.newBuilder()
           .maximumSize(1000)
@@ -44,7 +44,6 @@ public final class Includes {
         .orElse(own);
   }
 
-  /** Returns the SQL files under a directory, recursively, or the path itself if it is a file. */
   public static Stream<Path> files(Path path) {
     return Files.isDirectory(path)
         ? Folders.list(path, "[!.]*").stream()
@@ -53,7 +52,6 @@ public final class Includes {
         : Stream.of(path).filter(Files::isRegularFile);
   }
 
-  /** Returns the SQL scripts that create a folder's tables, and all files that they include. */
   public static List<Path> ofTables(Path dir) {
     Set<Path> found = new LinkedHashSet<>();
     Folders.tables(dir).forEach(file -> add(file, found));

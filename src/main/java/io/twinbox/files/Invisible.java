@@ -19,7 +19,6 @@ public final class Invisible {
     return -1;
   }
 
-  /** Returns a character's Unicode name and code, such as {@code NO-BREAK SPACE (U+00A0)}. */
   public static String name(char c) {
     return "%s (U+%04X)".formatted(Character.getName(c), (int) c);
   }

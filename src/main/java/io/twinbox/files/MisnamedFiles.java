@@ -39,7 +39,6 @@ public final class MisnamedFiles {
     return Pattern.compile("(?m)^[^#\\n]*(direct:(//)?|\\bname: *[\"']?)" + name + "(?![\\w-])");
   }
 
-  /** Finds misnamed routes, queries and settings. */
   public static List<Finding> in(Path dir) {
     List<Finding> findings = new ArrayList<>();
     for (Kind kind : KINDS) {
@@ -77,7 +76,6 @@ public final class MisnamedFiles {
         && !name.matches(".+\\.totals\\.(bigquery|expected|postgres)\\.sql");
   }
 
-  /** Finds tests that are misnamed, or in a subfolder. */
   public static List<Finding> testsIn(Path dir) {
     List<Path> valid = Folders.list(dir, "*.test.yaml");
     return report(
@@ -86,7 +84,6 @@ public final class MisnamedFiles {
         "Name the file NAME.test.yaml, and keep it in the consumer's folder.");
   }
 
-  /** Lists non-hidden files recursively, skipping subfolders that contain another consumer. */
   private static List<Path> visibleFiles(Path folder, int depth) {
     List<Path> files = new ArrayList<>();
     for (Path entry : Folders.list(folder, "[!.]*")) {
@@ -99,7 +96,6 @@ public final class MisnamedFiles {
     return files;
   }
 
-  /** Returns whether a file seems to contain tests. Backups like a.test.yaml.orig do not count. */
   private static boolean looksLikeTests(Path file) {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.matches(".*\\.tests?\\.ya?ml")

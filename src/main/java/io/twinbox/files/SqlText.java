@@ -16,7 +16,6 @@ public final class SqlText {
     BIGQUERY
   }
 
-  /** The prefixes that a PostgreSQL string literal can have, such as the E in {@code E'text'}. */
   private static final Set<String> PREFIXES = Set.of("e", "b", "x", "n");
 
   private static final Set<String> BIGQUERY_PREFIXES = Set.of("r", "b", "rb", "br");
@@ -49,7 +48,7 @@ public final class SqlText {
     return code.toString();
   }
 
-  /** Returns code with a space in place of each pair of brackets and its content. */
+  /** Replaces each (...) and [...] in the SQL with a space. */
   public static String withoutBrackets(String code) {
     String outer = code.replaceAll("[(\\[][^()\\[\\]]*[)\\]]", " ");
     return outer.equals(code) ? code : withoutBrackets(outer);
@@ -60,7 +59,6 @@ public final class SqlText {
     return uncommented.toString();
   }
 
-  /** Returns the SQL without trailing semicolons, comments and whitespace. */
   public String withoutEnd() {
     int end = sql.length();
     while (end > 0 && isBlankOrSemicolon(uncommented.charAt(end - 1))) {
@@ -88,7 +86,6 @@ public final class SqlText {
     return Character.isWhitespace(c) || c == ';';
   }
 
-  /** Scans the token or comment at {@code start}, and returns its end offset. */
   private int skipPart(int start) {
     char c = sql.charAt(start);
     if (sql.startsWith("--", start) || bigQuery && c == '#') {

@@ -44,12 +44,10 @@ public final class TopicFile {
     }
   }
 
-  /** Reads UTF-8 text from an open stream. The file name is used only in error messages. */
   public static String read(String file, InputStream in) throws IOException {
     return decode(file, bytes(file, in));
   }
 
-  /** Returns a file's raw bytes, or throws if the file is larger than 100 MB. */
   public static byte[] bytes(String file, InputStream in) throws IOException {
     byte[] content = in.readNBytes(MAX_MEGABYTES * 1_000_000 + 1);
     if (content.length > MAX_MEGABYTES * 1_000_000) {
@@ -69,7 +67,6 @@ public final class TopicFile {
   }
 
   private static String decode(String file, byte[] content) {
-    // Detect UTF-16 by its zero bytes, which do not occur in UTF-8 text.
     if (Bytes.contains(content, (byte) 0)) {
       throw new StartupException(file, 1, "this file is saved as UTF-16", REMEDY);
     }

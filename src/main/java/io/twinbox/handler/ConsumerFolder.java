@@ -59,7 +59,7 @@ public final class ConsumerFolder {
     this.camel = camel;
     this.dir = dir;
     NumericSimpleLanguage.requireActive(camel);
-    // Parse additional route files first, so their beans cannot replace the handler's or call's.
+    // Parse the main route files last, so that other files cannot override their beans.
     further = new FurtherFiles(camel, dir);
     for (RouteFile kind : RouteFile.values()) {
       Path file = dir.resolve(kind.fileName);
@@ -78,7 +78,6 @@ public final class ConsumerFolder {
     return parts.values().stream().flatMap(part -> of.apply(part).stream()).distinct().toList();
   }
 
-  /** Returns call.camel.yaml and then the route files it uses, or nothing if there is no call. */
   public List<RouteSource> callRoutes() {
     return Stream.ofNullable(parts.get(RouteFile.CALL))
         .flatMap(call -> call.files().stream())
@@ -106,7 +105,7 @@ public final class ConsumerFolder {
     return camel;
   }
 
-  /** Returns the templates and jars that can affect the call's requests. The call must exist. */
+  /** Returns the call route's templates and the folder's jars. Requires a call.camel.yaml. */
   public List<Path> callFiles() {
     return Stream.concat(parts.get(RouteFile.CALL).templates().stream(), Folders.jars(dir).stream())
         .toList();
@@ -173,7 +172,6 @@ public final class ConsumerFolder {
         .forEach(name -> camel.getPropertiesComponent().addOverrideProperty(name, name));
   }
 
-  /** Reports a call that gets its address from PROVIDER_URL, which other consumers may share. */
   public Optional<Finding> sharedProvider(Environment environment) {
     boolean isUsed = settings().stream().anyMatch(use -> use.name().equals(Edition.PROVIDER));
     return isUsed ? Edition.sharedProvider(environment) : Optional.empty();
@@ -215,7 +213,6 @@ public final class ConsumerFolder {
     return parts.containsKey(kind) && parts.get(kind).routes().contains(route);
   }
 
-  /** Adds the validated routes to Camel, replacing the consumer's previously loaded routes. */
   public void start() {
     ReadableIds.assign(camel, all(ReachableRoutes::routes), !mayReadRouteId());
     GuardedSteps.removeRoutes(camel);
@@ -234,7 +231,7 @@ public final class ConsumerFolder {
             .anyMatch(text -> text.contains("routeId") || text.contains("RouteId"));
   }
 
-  /** Adds the routes and starts Camel. Commands need both, as Camel builds routes only on start. */
+  /** Adds the routes and also starts Camel, which builds routes only when it starts. */
   public void startWithCamel() {
     start();
     try {

@@ -44,7 +44,6 @@ record EndpointCheck(
     List<Finding> warnings,
     List<Statement> statements) {
 
-  /** Matches a URI that has both an inline SQL statement and a {@code query} option. */
   private static final Pattern SECOND_STATEMENT =
       Pattern.compile("sql:[^?]+\\?(.*&)?query=.*", Pattern.DOTALL);
 
@@ -181,7 +180,7 @@ record EndpointCheck(
 
   private void configure(SqlEndpoint sql) {
     if (sql.getOutputType() == SqlOutputType.StreamList) {
-      // Stream within the message's transaction: a new connection would not see its changes.
+      // Stream rows on the handler's connection, because a new one would miss uncommitted changes.
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     }
     sql.setPrepareStatementStrategy(new SqlParameterBinder('#'));

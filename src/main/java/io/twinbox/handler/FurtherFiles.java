@@ -15,7 +15,6 @@ final class FurtherFiles {
 
   final List<ParsedFile> parsed = new ArrayList<>();
 
-  /** The errors in route files that are invalid or use unsupported features. */
   final List<Finding> mistakes = new ArrayList<>();
 
   FurtherFiles(CamelContext camel, Path dir) {

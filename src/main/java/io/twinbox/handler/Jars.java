@@ -51,7 +51,6 @@ final class Jars {
         LifecycleStrategySupport.adapt((OnCamelContextStopped) stopped -> IOHelper.close(loader)));
   }
 
-  /** Warns about Camel jars whose minor version differs from that of the Camel inside Twinbox. */
   static List<Finding> findVersionMismatches(CamelContext camel, Path dir) {
     String minor = camel.getVersion().replaceFirst("\\d+$", "");
     return Folders.jars(dir).stream()
@@ -67,7 +66,6 @@ final class Jars {
         .toList();
   }
 
-  /** Returns whether a component's metadata says that it transforms or validates data locally. */
   static boolean onlyTransforms(CamelContext camel, String component) throws IOException {
     String json = ((CatalogCamelContext) camel).getComponentParameterJsonSchema(component);
     JsonNode about = new ObjectMapper().readTree(json == null ? "{}" : json).path("component");

@@ -36,7 +36,7 @@ record JoinedBeans(BeanRepository beans, JoinedDataSource database) implements B
   @Override
   public <T> Map<String, T> findByTypeWithName(Class<T> type) {
     Map<String, T> found = new LinkedHashMap<>();
-    // Use compute() instead of put(), so that no entry is added if joined() returns null.
+    // Unlike put(), compute() adds no map entry for a null value.
     beans
         .findByTypeWithName(type)
         .forEach((name, bean) -> found.compute(name, (n, b) -> joined(bean, type)));

@@ -50,7 +50,6 @@ record ParsedFile(
         PluginHelper.getRoutesLoader(camel).getRoutesLoader("yaml").loadRoutesBuilder(source);
   }
 
-  /** Returns the YAML file's RouteBuilder, followed by any Java RouteBuilders among its beans. */
   private static List<RouteBuilder> configure(CamelContext camel, RouteBuilder yaml)
       throws Exception {
     Set<RouteBuilder> before = camel.getRegistry().findByType(RouteBuilder.class);

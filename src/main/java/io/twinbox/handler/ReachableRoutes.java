@@ -14,7 +14,7 @@ import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
 /**
- * All routes of the handler or the call: those in its main file, and those reached in other files.
+ * The routes of a handler or a call, including the routes in other files that it invokes.
  *
  * @param files the main route file, followed by the other route files in use
  */

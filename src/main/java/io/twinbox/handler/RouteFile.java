@@ -11,7 +11,7 @@ enum RouteFile {
       true,
       "bean class dataformat direct jdbc language log sql validator xslt"),
 
-  /** The call to an external service, before the handler. It may repeat, so it writes no tables. */
+  /** The route that calls an external service. It may run twice, so it must not write tables. */
   CALL(
       "call.camel.yaml",
       "direct:call",

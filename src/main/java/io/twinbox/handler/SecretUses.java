@@ -65,8 +65,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
 
     boolean changes(String textBefore, Value value) {
-      // In most places, check only secrets for special characters. An ordinary setting may contain
-      // them on purpose, such as the ? in a URL.
+      // A setting that is not secret may contain special characters on purpose, such as the ? in a
+      // URL. So such settings are checked only for the enum values URI and RAW.
       return (value.isSecret() || this == URI || this == RAW)
           && Pattern.compile(syntax).matcher(value.text()).find()
           && !isEncoded(value.text())
@@ -134,12 +134,12 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
   }
 
   /**
-   * Throws if the text uses a secret in a place where one of the secret's characters has a special
-   * meaning, such as a quote in a JSON string.
+   * Throws if a secret would be corrupted where the text inserts it, such as a secret with a quote
+   * inside a JSON string.
    *
-   * @param inStep the places to check only for secrets written as {{name}}, which Camel fills in
-   *     before it parses the step
-   * @param inRequest the places to check for all secrets
+   * @param inStep the syntax rules that affect only secrets written as {{name}}, which Camel fills
+   *     in before it parses the step
+   * @param inRequest the syntax rules that affect all secrets
    */
   private void check(String text, List<Place> inStep, List<Place> inRequest) {
     for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {

@@ -89,7 +89,6 @@ public final class StatementFit {
         .query(PROCEDURES, (row, number) -> misfit(statement, row.getString(1)), (Object) names);
   }
 
-  /** Puts EXPLAIN before every statement in the SQL text, so that no statement is executed. */
   private static String explainEach(String sql) {
     StringBuilder all = new StringBuilder(sql);
     String code = new SqlText(sql).code();

@@ -52,7 +52,6 @@ final class StepCheck {
       "lets the message choose an endpoint. For a URL, set the header CamelHttpUri before `to`"
           + " (docs/send-webhooks.md), or CamelHttpPath for a part of its path. For other endpoints, use `choice`.";
 
-  /** Why common unsupported steps are rejected, and what to write instead. */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
           Map.entry("wireTap", OTHER_THREAD),

@@ -66,7 +66,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Turns a {@code language:} step's script into a normal expression, so that it is checked. */
+  /** Turns a {@code language:} step's script into an expression that the route checks can see. */
   private void exposeScript(ToDefinition to) throws Exception {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, to.getUri());
     Matcher language = LANGUAGE.matcher(uri);
@@ -85,10 +85,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       endpoint.setCacheScript(true);
       endpoint.setExpression(
           new LanguageExpression(language.group(1), script) {
-            /**
-             * Parses the script only as an expression. By default, Camel also parses it as a
-             * condition.
-             */
+            /** Parses the script only as an expression, not also as a condition as Camel would. */
             @Override
             public void init(CamelContext context) {
               setExpressionValue(createExpression(context));
@@ -98,10 +95,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /**
-   * Returns the text for a step's log or error message. If the message refers to a file, returns
-   * the file's content. That is trimmed here, because Camel trims expressions but not messages.
-   */
+  /** Loads a log or error message that refers to a file, and trims it, as Camel would not. */
   private String message(String written) throws IOException {
     String text = text(written, "simple");
     return Objects.equals(text, written) ? written : text.trim();
@@ -137,8 +131,8 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
   }
 
   /**
-   * Escapes each {{name}} in a template file that is not a setting, so that it is sent literally.
-   * It may be a placeholder of the external service, which Twinbox 0.5.0 allowed in files.
+   * Leaves {{name}} in a template file as literal text if there is no such setting. It may be meant
+   * for the external service, and such files worked in Twinbox 0.5.0.
    */
   private String keepUnknownPlaceholders(String file, String text) {
     if (resolves(text)) {

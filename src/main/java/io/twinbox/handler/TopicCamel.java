@@ -40,7 +40,6 @@ public final class TopicCamel {
     return create(settings, database, beans);
   }
 
-  /** Creates a standalone Camel context, separate from the context that Spring manages. */
   static CamelContext create(Environment settings, DataSource database, BeanRepository beans) {
     CamelContext camel = new DefaultCamelContext(beans);
     // Disable JMX: nobody monitors this Camel context, and registering MBeans slows its startup.

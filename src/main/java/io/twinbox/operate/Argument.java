@@ -19,8 +19,8 @@ public final class Argument {
       return null;
     }
     List<String> ids = SEPARATOR.splitAsStream(value).filter(part -> !part.isEmpty()).toList();
-    // Rewrite the list only if every item looks like a Twinbox id. A user-defined operation may
-    // have its own kind of ids, which could contain a separator.
+    // Change the separators to commas only if every item looks like a Twinbox id. A user-defined
+    // operation may have its own kind of ids, in which a separator character is part of the id.
     return name.equals("ids")
             && !ids.isEmpty()
             && ids.stream().allMatch(id -> ID.matcher(id).matches())

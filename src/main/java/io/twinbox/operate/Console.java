@@ -27,7 +27,7 @@ public class Console {
   private static final String OTHER_TOPICS =
       SqlResources.read("sql/commands/shared/other-topics.sql");
 
-  /** Matches a statement that is about one consumer, as opposed to all consumers of the topic. */
+  /** Matches SQL that applies to a single consumer, and not to all consumers of the topic. */
   private static final Pattern FOR_CONSUMER =
       Pattern.compile("(?<!twinbox_consumers\\(:topic, ):consumer\\b");
 

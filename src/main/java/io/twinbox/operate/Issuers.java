@@ -63,7 +63,6 @@ final class Issuers implements ClientRegistrationRepository {
     }
   }
 
-  /** Returns false for a blank value, and for a placeholder that Spring Boot could not resolve. */
   private static boolean isSet(String value) {
     return StringUtils.hasText(value) && !value.startsWith("${");
   }
@@ -87,7 +86,6 @@ final class Issuers implements ClientRegistrationRepository {
     return PREFIX + String.join("_", kind, id.toUpperCase(Locale.ROOT).replace("-", ""), setting);
   }
 
-  /** Returns the display name of each OAuth client, by registration id. */
   Map<String, String> names() {
     Map<String, String> names = new TreeMap<>();
     settings

@@ -52,7 +52,6 @@ record People(List<String> viewers, List<String> operators) {
     return viewers.isEmpty() && operators.isEmpty();
   }
 
-  /** Returns the user with the role viewer or operator, or throws if the user has no access. */
   OidcUser admit(OidcUser person) {
     String address = person.getEmail();
     if (address == null || !ADDRESS.matcher(address).matches()) {

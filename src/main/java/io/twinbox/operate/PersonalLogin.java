@@ -71,7 +71,6 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
 
   PersonalLogin(TwinboxProperties.Operate settings, Environment environment) {
     people = People.of(settings);
-    // Ignore the OAuth settings if no login is required, as with the command `twinbox run`.
     issuers = settings.loginRequired() ? new Issuers(environment) : null;
     if (isOn() && people.isEmpty()) {
       throw new StartupException(

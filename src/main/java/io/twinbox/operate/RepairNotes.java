@@ -21,16 +21,12 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
 
-  /** Returns the failure group ids (group-...) in a repair's arguments, separated by commas. */
   static String groupsIn(Map<String, String> arguments) {
     String ids = arguments.get("id") + "," + arguments.get("ids");
     return GROUP.matcher(ids).results().map(MatchResult::group).collect(Collectors.joining(","));
   }
 
-  /**
-   * Finds out what the repair in the current transaction has skipped. {@code asked} holds the ids
-   * that the operator passed, as a PostgreSQL array, or is null if there were none.
-   */
+  /** Finds what the current repair skipped. {@code asked} is an SQL array of ids, or null. */
   static RepairNotes read(
       NamedParameterJdbcTemplate jdbc,
       MapSqlParameterSource parameters,
@@ -119,8 +115,8 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         lines.add("Skipped %s: %s.".formatted(id, why));
         continue;
       }
-      // The outbox holds only events. The prefix "event:" keeps the query from taking the id for
-      // that of a stored message.
+      // When searching the outbox, add the prefix "event:", so that the id cannot be mistaken for
+      // the id of a message in the inbox.
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
       lines.addAll(
           jdbc.query(
@@ -134,10 +130,6 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     return lines;
   }
 
-  /**
-   * Returns the ids of stored messages in a form that commands cannot misread. An id gets a prefix
-   * if the same text could also identify something else, such as an event.
-   */
   private static List<String> disambiguate(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, List<String> ids) {
     return jdbc.queryForList(

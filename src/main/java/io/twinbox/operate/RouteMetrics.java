@@ -35,7 +35,7 @@ class RouteMetrics implements RoutePolicyFactory {
 
   @Override
   public RoutePolicy createRoutePolicy(CamelContext camel, String routeId, NamedNode definition) {
-    // Skip the route "attempt", because the metrics of "consume" and "apply" already cover it.
+    // Do not measure the route "attempt", which the routes "consume" and "apply" already measure.
     return routeId.equals("attempt") ? null : new Policy();
   }
 

@@ -23,7 +23,6 @@ record SqlHeader(int line, String text) {
         parts.add(new SqlHeader(i + 1, text));
         open = true;
       } else if (lines[i].isBlank()) {
-        // A blank line ends the header entry. Later comments describe the SQL, so ignore them.
         open = false;
       } else if (open && !text.isEmpty()) {
         parts.set(last, new SqlHeader(parts.get(last).line(), parts.get(last).text() + " " + text));
@@ -32,7 +31,6 @@ record SqlHeader(int line, String text) {
     return parts;
   }
 
-  /** Strips the SQL comment markers from a line. */
   private static String text(String line) {
     return line.replaceFirst("^(-{2,}|/\\*+|\\*+(?!/))", "").replaceFirst("\\*+/$", "").strip();
   }

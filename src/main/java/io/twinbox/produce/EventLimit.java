@@ -72,9 +72,8 @@ public class EventLimit {
   }
 
   /**
-   * Fails a backfill that would emit more events than --max-events allows. The command
-   * produce-allow does not apply to backfills. It raises the limit only for one run, and a
-   * scheduled run could start first and use that up.
+   * Fails a backfill that would exceed --max-events. Backfills ignore the one-time approvals of
+   * {@code produce-allow}, because a scheduled run could use up such an approval first.
    */
   private void checkBackfill(Pages pages, String program) {
     String from = settings.getProperty("twinbox.produce.from");

@@ -19,7 +19,6 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 /** A BigQuery query that has passed a free dry run, and can now be executed once. */
 public final class QueryJob {
 
-  /** The warning to show when BigQuery does not report how many bytes it billed for a job. */
   static final String ROW_LEVEL_SECURITY =
       "BigQuery hides the byte count of this query, as it does for tables with row-level security."
           + " Rows are missing without an error unless a row access policy grants all of them to"
@@ -54,12 +53,10 @@ public final class QueryJob {
             .build();
   }
 
-  /** Returns the result of the dry run, which has the query's columns and estimated cost. */
   public QueryStatistics plan() {
     return plan;
   }
 
-  /** Reports the query's estimated cost in bytes, and throws if the cost exceeds the limit. */
   public void announceCost(Consumer<String> report, String limitedBy) {
     Long bytes = plan.getTotalBytesProcessed();
     report.accept(

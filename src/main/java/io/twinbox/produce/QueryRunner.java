@@ -25,7 +25,6 @@ public final class QueryRunner {
               + "|Failed to parse input string).*?(?= at \\[|$)",
           Pattern.DOTALL);
 
-  /** Matches BigQuery's errors for a query that could succeed over a shorter time range. */
   private static final Pattern RANGE_TOO_LARGE =
       Pattern.compile("Response too large|Resources exceeded|(Job|Operation) timed out");
 

@@ -15,7 +15,6 @@ import org.springframework.core.env.Environment;
  */
 public final class RangeQuery {
 
-  /** The minimum that BigQuery bills for a query. */
   private static final long MIN_BYTES_BILLED = 10 * 1024 * 1024;
 
   private static final String UNKNOWN_COST =
@@ -81,10 +80,7 @@ public final class RangeQuery {
     return ((Timestamp) timestamp).toInstant();
   }
 
-  /**
-   * Throws if the query's estimated cost exceeds the limit. {@code bytes} is null if BigQuery gives
-   * no estimate, as for tables with row-level security.
-   */
+  /** Enforces the cost limit. {@code bytes} is null if BigQuery hides it (row-level security). */
   private void assertAffordable(Long bytes, long maxBytesBilled) {
     if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
       throw new IllegalStateException(

@@ -34,7 +34,6 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
     Page rows(long index, long count);
   }
 
-  /** One page of rows (strings, bytes or nulls), with the row count of the whole result. */
   record Page(List<Object[]> rows, long totalRows) {
 
     long bytes() {
@@ -109,7 +108,6 @@ final class ReadAhead implements Iterator<ReadAhead.Page> {
     requested = end;
   }
 
-  /** Fetches a range of rows, with further requests until it is complete or has enough bytes. */
   private Page read(long start, long end, long enoughBytes) {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;

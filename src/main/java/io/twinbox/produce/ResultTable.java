@@ -135,7 +135,6 @@ final class ResultTable implements ReadAhead.Source {
     return new ReadAhead.Page(rows, totalRows);
   }
 
-  /** Returns the payload as bytes, and other values as strings. */
   private static Object value(Field column, String text) {
     FieldValue value = FieldValue.of(FieldValue.Attribute.PRIMITIVE, text);
     if (column.getName().equals("payload")) {

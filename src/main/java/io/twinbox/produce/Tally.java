@@ -19,7 +19,6 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 /** Counts how many query rows would be emitted, skipped or rejected, without emitting any. */
 public final class Tally implements AutoCloseable {
 
-  /** The number of rows in one state, with a sample event key and any reason for its rejection. */
   public record Count(String state, long rows, String meaning, String example) {}
 
   private final NamedParameterJdbcTemplate jdbc;
@@ -59,7 +58,6 @@ public final class Tally implements AutoCloseable {
         parameters.addValues(page).addValue("fields", fields).addValue("page", ++pages));
   }
 
-  /** Returns a row's selected fields as a PostgreSQL array literal. Empty fields become NULL. */
   private String fields(Map<String, Object> page, int row) {
     Map<String, Object> values = new HashMap<>(Map.of("topic_name", parameters.getValue("topic")));
     if (page.get("topic_name") instanceof String[] topics && topics[row] != null) {

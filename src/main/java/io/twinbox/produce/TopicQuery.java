@@ -96,7 +96,6 @@ public final class TopicQuery {
     return query;
   }
 
-  /** Finds the mistakes in a query file that can be detected without contacting BigQuery. */
   public static List<Finding> check(Path file, Environment settings) {
     try {
       TopicQuery query = read(file, settings);
@@ -133,7 +132,6 @@ public final class TopicQuery {
     return new RowLimit(sql);
   }
 
-  /** Returns the outermost query, with everything in parentheses replaced by spaces. */
   private static String outermost(String code) {
     StringBuilder outside = new StringBuilder();
     int depth = 0;
@@ -148,7 +146,6 @@ public final class TopicQuery {
     return allInParentheses ? outermost(code.substring(open + 1, close)) : outside.toString();
   }
 
-  /** Returns a job configuration for the query, with the time range bound to its parameters. */
   public QueryJobConfiguration.Builder rows(Instant since, Instant until) {
     return QueryJobConfiguration.newBuilder(text)
         .addNamedParameter("since", timestamp(since))
@@ -163,7 +160,6 @@ public final class TopicQuery {
         time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000);
   }
 
-  /** Returns the SQL without a trailing semicolon, or throws if it is not a single SELECT. */
   public String select() {
     assertSingleSelect();
     return sql.withoutEnd();

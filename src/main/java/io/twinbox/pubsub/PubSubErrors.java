@@ -14,7 +14,6 @@ public final class PubSubErrors {
 
   private PubSubErrors() {}
 
-  /** Describes a failure with advice. {@code role} is the IAM role that the request requires. */
   public static String explain(Throwable failure, String role) {
     String answer = Causes.describe(failure).strip();
     return answer + (answer.matches(".*[.!?]") ? "" : ".") + advice(failure, answer, role);

@@ -66,7 +66,6 @@ final class Attention implements HealthIndicator {
     this.clock = clock;
   }
 
-  /** Returns the unhealthy rows of the operation `overview`, plus any Pub/Sub outage. */
   static List<Problem> problemsOf(Folder folder, ConfigurableApplicationContext context) {
     Environment settings = context.getEnvironment();
     SqlFile overview = SqlFile.named("overview", SqlFile.readAll("operation", settings));
@@ -77,8 +76,8 @@ final class Attention implements HealthIndicator {
             .rows()) {
       StateName.of(overview).forEach(name -> name.applyTo(row));
       String state = String.valueOf(row.get("state"));
-      // It is no problem if the nightly `reconcile` job found no data to compare. If that happens
-      // two nights in a row, the overview reports the job as overdue, which does count.
+      // A nightly `reconcile` job that found no data to compare raises no alarm. After two such
+      // nights, its state becomes "overdue", which does.
       if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
         // The column "since" usually says when the problem began. For the jobs `produce` and
         // `reconcile`, it is the time of their last run instead.

@@ -14,7 +14,6 @@ import org.springframework.util.PlaceholderResolutionException;
 /** A topic's or consumer's folder, with the names from its settings. Unset names are empty. */
 public record Folder(Path dir, String topic, String subscription, String consumer) {
 
-  /** Reads the names from a folder's settings, which the given arguments override. */
   public static Folder read(Path dir, Map<String, String> arguments) {
     try {
       Environment settings = TopicSettings.read(dir, new HashMap<>(arguments));
@@ -36,12 +35,10 @@ public record Folder(Path dir, String topic, String subscription, String consume
     return has("handle.camel.yaml");
   }
 
-  /** Returns the topic's name, or the subscription's if a consumer has not configured a topic. */
   public String pubSubTopic() {
     return topic.isEmpty() ? subscription : topic;
   }
 
-  /** Returns the consumer's name, or else the folder's. */
   String name() {
     return consumer.isEmpty() ? Folders.name(dir) : consumer;
   }

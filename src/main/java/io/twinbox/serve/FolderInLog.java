@@ -22,7 +22,6 @@ public final class FolderInLog extends ClassicConverter
     PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put("folder", FolderInLog::new);
   }
 
-  /** Returns an executor whose threads log under the folder's consumer or topic name. */
   static Executor threadOf(Folder folder) {
     return task ->
         new Thread(

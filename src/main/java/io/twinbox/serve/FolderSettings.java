@@ -79,9 +79,8 @@ final class FolderSettings {
   private final Map<String, String> options;
 
   /**
-   * Combines environment variables and command-line options. {@code folders} must include the
-   * folders excluded with --without. Otherwise, a variable with the prefix ORDERS_MAIL_ could be
-   * given to the folder with the prefix ORDERS_.
+   * Takes all folders, even those excluded with --without. Otherwise the folder "orders" could get
+   * ORDERS_MAIL_URL, which is meant for the excluded folder "orders/mail".
    */
   FolderSettings(List<Folder> folders, Map<String, String> variables, Map<String, String> options) {
     this.folders = folders;
@@ -89,7 +88,7 @@ final class FolderSettings {
     this.options = options;
   }
 
-  /** Returns the folders that a variable is for, by longest prefix: ORDERS_MAIL_ beats ORDERS_. */
+  /** Returns the folders whose prefix is the longest match for an environment variable's name. */
   List<Folder> owners(String variable) {
     String prefix =
         folders.stream()
@@ -137,7 +136,7 @@ final class FolderSettings {
         TopicSettings.readAgain(variables, Map.of("twinbox.topic-dir", dir.toString()), Set.of());
   }
 
-  /** Reports global variables and options that are valid only if a process runs one folder. */
+  /** Reports settings that are given to the whole process, but make sense for one folder only. */
   List<Finding> checkShared() {
     List<Finding> findings = new ArrayList<>();
     Environment shared = withFiles(shared(), folders.get(0).dir().resolve("no folder"));
@@ -169,7 +168,6 @@ final class FolderSettings {
     return findings;
   }
 
-  /** Reports ambiguous or forbidden per-folder variables, and global settings that differ. */
   List<Finding> checkOwn(Collection<Folder> running) {
     List<Finding> findings = new ArrayList<>();
     for (String variable : variables.keySet()) {

@@ -56,7 +56,6 @@ public final class ProjectService implements AutoCloseable {
         new Twinboxes(routes.values().stream().filter(sets -> sets.contains("consume")).count());
   }
 
-  /** Returns the settings of each folder that is not excluded with --without. */
   public List<ConfigurableEnvironment> settings() {
     return routes.keySet().stream().map(settings::of).toList();
   }
@@ -102,7 +101,6 @@ public final class ProjectService implements AutoCloseable {
     return overrides;
   }
 
-  /** Starts the routes of all folders, the health sampling and the nightly reconcile jobs. */
   public void start(BiConsumer<Environment, DataSource> reconcileIfDue) {
     twinboxes.start();
     repeat("Reading the overview", this::sample);

@@ -25,7 +25,6 @@ import org.springframework.core.env.PropertySource;
  */
 final class SharedSecrets {
 
-  /** A setting in one source, such as a variable or a mounted file. */
   private record Place(String source, String name) {}
 
   private final FolderSettings settings;
@@ -62,9 +61,9 @@ final class SharedSecrets {
   }
 
   /**
-   * Returns a setting's raw value, and reports a problem if another consumer reads the same
-   * variable or file. For a variable with this consumer's prefix, it returns an empty string to end
-   * the check. Such a variable may refer to a shared secret on purpose.
+   * Returns a setting's raw value, and reports it if another consumer reads the same variable or
+   * file. Returns "" for a variable set for this consumer alone, so that its placeholders are not
+   * checked: they may refer to a shared secret on purpose.
    */
   private String read(Folder folder, CallSettings.Use use, ConfigurableEnvironment environment) {
     boolean skipsOwn = use.isOfProcess() || !environment.containsProperty(use.name());

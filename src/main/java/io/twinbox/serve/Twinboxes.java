@@ -53,7 +53,7 @@ public final class Twinboxes implements AutoCloseable {
     load(folder, environment, overrides, Map.of());
   }
 
-  /** Loads a folder. Only the first folder, which has the web server, registers {@code health}. */
+  /** Loads a folder. {@code health} is used only for the first, which runs the web server. */
   void load(
       Folder folder,
       ConfigurableEnvironment environment,
@@ -114,7 +114,6 @@ public final class Twinboxes implements AutoCloseable {
     }
   }
 
-  /** Starts the routes of all loaded folders, and merges their metrics into one registry. */
   public void start() {
     mayWork.complete(true);
     Map<Folder, ConfigurableApplicationContext> started = new LinkedHashMap<>();
@@ -143,7 +142,6 @@ public final class Twinboxes implements AutoCloseable {
     return running;
   }
 
-  /** Reports the process as ready only if the Spring context of every folder is ready. */
   Health readiness() {
     Map<Folder, ConfigurableApplicationContext> folders = running;
     Health.Builder readiness = folders.isEmpty() ? Health.outOfService() : Health.up();

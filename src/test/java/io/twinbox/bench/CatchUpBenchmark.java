@@ -66,10 +66,6 @@ public final class CatchUpBenchmark extends TwinboxTest {
     return rate(messages);
   }
 
-  /**
-   * Queues up messages behind one dead letter per ordering key, and then discards the dead letters.
-   * Returns how many of the waiting messages are applied per second.
-   */
   private double stored(int keys) {
     jdbc.execute("TRUNCATE ledger_entry, customer_balance");
     deadLetters(keys);

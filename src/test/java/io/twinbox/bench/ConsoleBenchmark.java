@@ -14,7 +14,6 @@ import org.openqa.selenium.chrome.ChromeDriver;
  */
 public final class ConsoleBenchmark extends TwinboxTest {
 
-  /** A script that opens a console view, and returns the milliseconds until a text appears. */
   private static final String SHOW =
       """
       const [path, text, done] = arguments, start = performance.now();

@@ -94,7 +94,6 @@ public final class LatencyBenchmark extends TwinboxTest {
         .start();
   }
 
-  /** Emits events, half of them with an ordering key, and returns the commit time of each. */
   private static long[] emit(Connection connection, int events) {
     JdbcTemplate service = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     List<String> rows = InvoicesSample.rows(events);
@@ -126,10 +125,7 @@ public final class LatencyBenchmark extends TwinboxTest {
     return applied;
   }
 
-  /**
-   * Formats the median and 99th percentile of half of the latencies. {@code first} is 0 for the
-   * even indexes (events without an ordering key), or 1 for the odd indexes (events with one).
-   */
+  /** Formats the latencies of the unordered ({@code first} = 0) or ordered (1) events. */
   private static String percentiles(long[] nanos, int first) {
     long[] millis =
         IntStream.iterate(first, i -> i < nanos.length, i -> i + 2)

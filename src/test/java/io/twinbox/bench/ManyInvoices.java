@@ -60,7 +60,6 @@ final class ManyInvoices implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Returns when the first page of results was requested. */
   Instant firstRequest() {
     return firstRequest;
   }
@@ -108,7 +107,6 @@ final class ManyInvoices implements AutoCloseable {
     return page.toByteArray();
   }
 
-  /** Splits a row's JSON at the places where an invoice number is inserted. */
   private static List<byte[]> parts(String row) {
     return Stream.of(row.split("INV-")).map(part -> part.getBytes(UTF_8)).toList();
   }

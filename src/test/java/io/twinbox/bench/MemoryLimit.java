@@ -25,7 +25,7 @@ final class MemoryLimit {
   private final JdbcTemplate jdbc;
   private final String index;
 
-  /** Moves PostgreSQL into the cgroup. The caller must fill the index afterwards. */
+  /** Moves PostgreSQL into the cgroup. Call this before inserting the benchmark's rows. */
   MemoryLimit(Path cgroup, JdbcTemplate jdbc, String index) throws IOException {
     Path version2 = cgroup.resolve("memory.max");
     this.limit = Files.exists(version2) ? version2 : cgroup.resolve("memory.limit_in_bytes");
@@ -44,7 +44,6 @@ final class MemoryLimit {
     jdbc.execute("CREATE EXTENSION pg_prewarm");
   }
 
-  /** Prints the rate that {@code run} returns, with the index in memory and mostly on disk. */
   void compare(int events, Callable<Double> run) throws Exception {
     jdbc.execute("VACUUM ANALYZE");
     long size = jdbc.queryForObject("SELECT pg_relation_size(?)", Long.class, index);

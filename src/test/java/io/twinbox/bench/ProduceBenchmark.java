@@ -138,7 +138,7 @@ public final class ProduceBenchmark extends TwinboxTest {
     }
   }
 
-  /** Returns the rows per second of a single INSERT of the last run's events, as an upper bound. */
+  /** Measures a plain INSERT of the same events, in rows per second, as a baseline. */
   private double limit() {
     String columns = "id, topic_name, source, event_key, payload, attributes, ordering_key";
     jdbc.execute("DROP TABLE IF EXISTS same");

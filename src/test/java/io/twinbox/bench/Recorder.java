@@ -31,7 +31,6 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
     this(Duration.ZERO);
   }
 
-  /** Starts a server that responds to each publish request after the given delay. */
   Recorder(Duration delay) throws IOException {
     responses =
         delay.isZero()
@@ -54,7 +53,6 @@ final class Recorder extends PublisherGrpc.PublisherImplBase implements AutoClos
     return messages.get();
   }
 
-  /** Returns the number of distinct events that have been published. */
   long events() {
     return events.size();
   }

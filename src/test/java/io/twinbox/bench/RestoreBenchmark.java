@@ -36,10 +36,6 @@ public final class RestoreBenchmark extends TwinboxTest {
     System.exit(0);
   }
 
-  /**
-   * Simulates a database that was restored from a backup. Its outbox has the given number of
-   * events, of 500 bytes each, and none of them is recorded as applied.
-   */
   private void lose(int events, String repeatCall) {
     jdbc.execute(
         """

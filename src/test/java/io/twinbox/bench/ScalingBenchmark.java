@@ -45,7 +45,6 @@ public abstract class ScalingBenchmark extends TwinboxTest {
 
   abstract long handledBy(int pod);
 
-  /** Clears the remaining backlog after a measurement. */
   abstract void dropBacklog();
 
   public static void main(String[] arguments) throws Exception {
@@ -125,7 +124,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     dropBacklog();
   }
 
-  /** Adds a pod, and measures how soon it handles 80 % of its fair share for two seconds. */
+  /** Adds a pod, and measures how long it takes to reach 80 % of an equal share of the load. */
   private void join(int keys) throws IOException, InterruptedException {
     awaitCalm();
     // Add enough events that some are still waiting when the measurement ends. Allow for the new
@@ -152,7 +151,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
 
   private static final class Consume extends ScalingBenchmark {
 
-    /** The added network latency. With half as much, four pods would nearly saturate two cores. */
+    /** The simulated network latency. At 20 ms, the benchmark would nearly saturate two cores. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);
 
     private static final int PER_SECOND = 60;
@@ -211,10 +210,9 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     }
   }
 
-  /** Measures how dispatch scales, with events of 400 bytes. */
   private static final class Dispatch extends ScalingBenchmark {
 
-    /** The latency of a publish request. With less, one pod would nearly saturate two cores. */
+    /** The simulated latency of Pub/Sub. It is high so that the CPU is not the bottleneck. */
     private static final Duration PUBLISH = Duration.ofMillis(800);
 
     private static final int EVENTS = 200_000;

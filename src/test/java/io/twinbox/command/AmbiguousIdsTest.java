@@ -80,7 +80,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aPrefixOnAnIdSelectsWhetherItMeansAStoredMessageOrAnEvent() {
+  void anIdCanBePrefixedWithItsKindToSelectAStoredMessageOrAnEvent() {
     run("payload", "--id=stored:1");
     assertThat(out.toString()).contains("\"order\": 3");
     run("test", "--from=event:1");
@@ -103,14 +103,14 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aNumberThatCouldMeanEitherADeletedMessageOrAnEventIsRejected() {
+  void anIdIsRejectedAsAmbiguousIfItMatchesBothAnEventKeyAndADeletedMessage() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
 
     assertNotDiscarded("2", "stored:2 for a stored message that is gone", "event:2");
   }
 
   @Test
-  void aNumberThatCouldMeanAMessageOrAnEventIsRejectedEvenAfterTheOutboxIsEmptied() {
+  void anIdThatMatchesBothAMessageAndADeletedEventIsRejectedAsAmbiguous() {
     jdbc.execute("DELETE FROM produce_watermark");
     assertNotDiscarded("1", "event:1");
 
@@ -121,7 +121,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aNumberThatIsBothTheIdAndTheKeyOfTheSameMessageIsAccepted() {
+  void anIdIsNotAmbiguousIfItMatchesTheIdAndTheKeyOfTheSameMessage() {
     useOrderNumbersAsKeys();
 
     for (int run = 0; run < 2; run++) {

@@ -212,7 +212,8 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aRepairWaitsForAConcurrentCallAttemptAndLeavesItsIdempotencyKeyUnchanged() throws Exception {
+  void theCallResendCommandDoesNotChangeTheIdempotencyKeyOfACallThatIsJustStarting()
+      throws Exception {
     try (Connection pod = jdbc.getDataSource().getConnection()) {
       pod.setAutoCommit(false);
       Databases.jdbc(pod)
@@ -255,19 +256,19 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
         .as("A repair has to go through call_decide")
         .containsExactlyInAnyOrder(
             "call_decide",
-            // These functions may bypass call_decide, because they are not repairs. They only
+            // These SQL functions need not ask call_decide whether a repair is allowed. They only
             // record or prevent an attempt to call the external service.
             "call_begin",
             "call_files_changed",
             "call_prevent",
             "call_settings_changed",
             "inbox_read_old_error",
-            // These functions may bypass call_decide, because they only mark calls as in doubt
-            // (possibly made already) after a database restore.
+            // These SQL functions need not ask call_decide whether a repair is allowed. They only
+            // record, after a restore, that a call may already have been made.
             "call_doubt",
             "inbox_restore_calls",
-            // These functions may bypass call_decide, because they only touch messages that have
-            // never been attempted or will not be attempted again.
+            // These functions may change call records directly, because they only touch messages
+            // whose calls have never been attempted or will not be attempted again.
             "inbox_store_history",
             "inbox_erase_message",
             "inbox_remove_content");

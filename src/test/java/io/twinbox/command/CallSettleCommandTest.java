@@ -46,8 +46,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
     assertThat(settle("--others=make", "Idempotency key,response\nfirst,paid")).isZero();
     assertThat(calls()).containsExactly("a settled");
-    // Running call-settle again must leave this call alone. The consumer may have made the call in
-    // the meantime, and the old export would not show that.
+    // Simulate the consumer starting the settled call. A second `call-settle` must not mark it as
+    // never made, because the provider's CSV export is now out of date.
     jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
     settle("--others=make", "");
     assertThat(out.toString()).contains("No call is in doubt");
@@ -78,7 +78,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theProvidersExportMustBeginBeforeAnyCallThatWasRunningDuringTheBackup() throws IOException {
+  void theCallSettleCommandRejectsACsvExportThatStartsTooLateToListAnUnfinishedCall()
+      throws IOException {
     jdbc.update(
         """
         INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at) SELECT 'charges', ?, active_at + '2 seconds' FROM twinbox_database;
@@ -92,7 +93,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void declaringTheProvidersExportCompleteDoesNotDisableTheOtherSafetyChecks() throws IOException {
+  void theCallSettleCommandStillValidatesACsvExportThatIsDeclaredComplete() throws IOException {
     emit("a");
     put("without a key");
     repair("restore");
@@ -114,8 +115,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anotherConsumersCallsInTheProvidersExportAreNotMistakenForThisConsumersCalls()
-      throws IOException {
+  void theCallSettleCommandDoesNotConfuseTheCallsOfTwoConsumers() throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"));
     repair("restore");
     jdbc.execute(
@@ -168,8 +168,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void aRowInTheProvidersExportIsNotUsedIfItCouldBelongToAnotherConsumer(boolean isInThisDatabase)
-      throws IOException {
+  void theCallSettleCommandIgnoresACsvRowThatMayDescribeAnotherConsumersCall(
+      boolean isInThisDatabase) throws IOException {
     Object[] keys = {emit("placed"), emit("refunded"), emit("by hand")};
     repair("restore");
     jdbc.execute(
@@ -212,7 +212,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void theProvidersExportMayListACallForAnEventThatIsUnpublishedAfterARestore() throws IOException {
+  void theCallSettleCommandRecognisesTheIdsOfEventsThatARestoreLeftUnpublished()
+      throws IOException {
     String schedule =
         "SELECT outbox_schedule('orders', 'x', event_key => ?, due_at => now() + interval '1 day')";
     String scheduled = jdbc.queryForObject(schedule, String.class, "during the hold");
@@ -247,7 +248,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void afterTheProviderSettingsChangeAnOperatorMustConfirmThatItsExportIsComplete()
+  void theCallSettleCommandRequiresConfirmationIfTheProviderSettingsHaveChanged()
       throws IOException {
     emit("a");
     jdbc.execute("UPDATE transactional_inbox_consumer SET settings_changed_at = now()");

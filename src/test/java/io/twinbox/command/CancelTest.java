@@ -41,7 +41,6 @@ class CancelTest extends HeldDatabaseTestBase {
     return Databases.jdbc(session).queryForObject(sql, Map.of(), String.class);
   }
 
-  /** Begins a transaction, and takes its snapshot. */
   private Connection begin(String isolation) throws SQLException {
     Connection session = dataSource(databaseUrl).getConnection();
     session.setAutoCommit(false);
@@ -85,7 +84,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void cancellingAnAlreadyEmittedEventReturnsFalseEvenAfterItIsDiscarded() throws SQLException {
+  void anEmittedEventCannotBeCancelled() throws SQLException {
     neverRestored();
     jdbc.execute(schedule("1 day") + ";" + PUT);
 
@@ -133,7 +132,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theManualsSqlReschedulesAReminderOnlyUntilItIsEmitted() {
+  void theDocumentedSqlCannotRescheduleAReminderThatWasAlreadyEmitted() {
     neverRestored();
     jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
     jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));

@@ -69,8 +69,7 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void acceptingAnEventsChangedPayloadAlsoAcceptsTheOtherPayloadsThatItAlternatesWith()
-      throws IOException {
+  void acceptingAChangedRowAcceptsEveryPayloadSeenForItSoFar() throws IOException {
     emit("O-1", "a", "b", "c", "a", "b", "c");
     repair("accept-changed");
 

@@ -66,7 +66,7 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void afterTheServiceUrlChangesRefusedCallsAreRetriedButCallsWithUnknownOutcomeWait() {
+  void aCallWithAnUnknownOutcomeIsNotRetriedAtAChangedServiceUrl() {
     fail("unknown", 504);
     fail("refused", 401);
 
@@ -127,7 +127,7 @@ class ChangedSettingsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aReplayAfterARestoreDoesNotSendACallInDoubtToANewServiceUrl(boolean failsOverFirst) {
+  void aReplayAfterARestoreDoesNotRepeatAPossiblyMadeCallAtAChangedUrl(boolean failsOverFirst) {
     stopPods();
     jdbc.execute(
         """

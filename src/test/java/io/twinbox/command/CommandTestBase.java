@@ -56,7 +56,6 @@ abstract class CommandTestBase extends TwinboxTest {
     return line.execute(arguments);
   }
 
-  /** Runs a command with --json, and returns the given columns of each row, joined by spaces. */
   List<String> rows(String command, String... columns) throws IOException {
     run((command + " --json").split(" "));
     List<String> rows = new ArrayList<>();

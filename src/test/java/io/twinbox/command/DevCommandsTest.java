@@ -220,7 +220,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aMistakeNamesItsFileAndTheOtherFoldersAreStillTested() throws IOException {
+  void theTestCommandNamesAnInvalidFileAndStillTestsTheOtherFolders() throws IOException {
     String deep = "- " + "[".repeat(20_000) + "]".repeat(20_000);
     Map<String, String> mistakes =
         Map.of(
@@ -319,7 +319,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void checkNotesAQueriedDatasetThatTheTerraformFileDoesNotList() throws IOException {
+  void theCheckCommandReportsAQueriedDatasetThatIsMissingFromTerraform() throws IOException {
     run(0, "init DIR --query");
     assertThat(datasetsToAdd("orders")).isEmpty();
     Files.writeString(
@@ -431,8 +431,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void withoutALocalBigQueryQueryTestsAreSkippedUnlessTheRealBigQueryIsRequested()
-      throws IOException {
+  void queryTestsAreSkippedByDefaultIfNoLocalBigQueryIsAvailable() throws IOException {
     initWithQuery();
     // Skip the test if a Google Cloud project is set, so that it never uses the real BigQuery.
     assumeThat(System.getenv("GOOGLE_CLOUD_PROJECT")).isNull();
@@ -499,7 +498,7 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
-  void aNewProjectPassesItsTestsAndCheckReportsMisspelledColumnsInItsSql() throws IOException {
+  void aNewProjectPassesItsTestsAndTheCheckCommandFindsMisspelledColumns() throws IOException {
     Files.writeString(project.resolve("README.md"), "A service");
     initWithQuery();
     run(0, "add stock-moves ledger --project DIR");

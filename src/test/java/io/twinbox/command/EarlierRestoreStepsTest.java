@@ -39,8 +39,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     bringBack("--stopped=" + stopped);
     int lookedUp = finishConsumersSteps(repairs);
 
-    // The operator need not look up every event at the provider. The last events stayed in Pub/Sub
-    // while the consumer was stopped, so they cannot have been charged.
+    // The operator need not ask the payment provider about events emitted after the consumer
+    // stopped. They stayed in Pub/Sub, so they cannot have caused a charge.
     assertThat(lookedUp).isEqualTo(hoursLater == 0 ? 0 : 10);
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
@@ -117,7 +117,6 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
 
-  /** The ids of the events that the operator repaired between the backup and the restore. */
   private record Repairs(String discarded, List<String> repeated) {}
 
   private Repairs repairAfterTheBackup() {
@@ -208,7 +207,6 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     return id;
   }
 
-  /** Simulates passing time: backdates the outbox and the backup, and expires idempotency keys. */
   private void pass(int hours) {
     if (hours > 0) {
       remembered.clear();

@@ -28,7 +28,6 @@ class EndOfDoubtTest extends CommandTestBase {
         "INSERT INTO twinbox_restore VALUES (now() - CAST(? AS interval), now())", lostTime);
   }
 
-  /** Simulates passing days by backdating the restore and the scheduled events. */
   private void pass(int days) {
     jdbc.execute(
         """
@@ -40,11 +39,7 @@ class EndOfDoubtTest extends CommandTestBase {
             .replace("DAYS", "interval '%d days'".formatted(days)));
   }
 
-  /**
-   * Simulates applying the renewal that is due, which schedules another renewal {@code days} later.
-   * Lets those days pass, and returns whether the new renewal is marked as possibly charged
-   * already.
-   */
+  /** Applies a renewal, and returns whether the next one is marked as a possible duplicate. */
   private boolean renew(int days, boolean wasMade) {
     jdbc.execute(
         """
@@ -70,7 +65,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void theRestoreCommandPrintsUntilWhenScheduledEventsAreTreatedAsPossibleDuplicates() {
+  void theRestoreCommandPrintsHowLongScheduledEventsWillCountAsPossibleDuplicates() {
     run("restore");
     Instant ends = Instant.parse(out.toString().replaceFirst("(?s).*is due after (\\S+Z).*", "$1"));
 
@@ -86,7 +81,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void ifARestoreLostARecurringChargeTheNextChargeIsAlsoTreatedAsPossiblyMade() {
+  void afterARestoreTheRenewalThatFollowsAConfirmedChargeCountsAsAPossibleDuplicate() {
     renew(90, false);
 
     assertThat(renew(30, true)).isTrue();

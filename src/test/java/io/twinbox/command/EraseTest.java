@@ -291,7 +291,7 @@ class EraseTest extends CommandTestBase {
   }
 
   @Test
-  void erasingAnUnknownIdReportsItAndBlocksItsLaterDelivery() {
+  void erasingAnEventThatHasNotArrivedYetPreventsItFromBeingAppliedLater() {
     assertThat(repair("erase --ids=evt_9")).contains("evt_9 not found; it will not be applied");
 
     assertThat(count("transactional_inbox WHERE idempotency_key = 'evt_9'")).isOne();

@@ -40,7 +40,7 @@ class HelpTest {
   }
 
   @Test
-  void everyCommandIsListedUnderATaskAndHasAnExampleThatParses() {
+  void theHelpListsEveryCommandOnceAndGivesAValidExample() {
     CommandLine line = line();
     String all = run(line, "help", "all");
     assertThat(all).doesNotContain("own operations");

@@ -79,7 +79,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
-  void importingPastEventsAgainOverridesTheEarlierChoiceOfWhichCallsToSkip(int charged) {
+  void aSecondImportOfPastEventsCanChangeWhetherTheyCallTheExternalService(int charged) {
     IntStream.range(0, 20).forEach(n -> put("event " + n));
     dispatch();
     repair(charged == 0 ? TAKE_OVER : "inbox-history");
@@ -118,7 +118,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void eventsFromBeforeTheCutoffTimeCauseNoCallEvenIfTheyArePublishedLater() {
+  void theHistoryCommandAlsoSkipsTheCallsOfOldEventsThatAreNotYetPublished() {
     List<UUID> old = IntStream.range(0, 5).mapToObj(n -> put("old " + n)).toList();
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
     jdbc.update("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE seq = 1");
@@ -172,8 +172,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aSourceRowFromBeforeTheCutoffTimeCausesNoCallEvenIfAServiceEmittedItsEvent()
-      throws IOException {
+  void importingHistorySkipsTheCallForAnOldRowWhoseEventIsStillUnpublished() throws IOException {
     query(rows("old", 1, LONG_AGO));
     jdbc.execute("SELECT outbox_put('orders', 'old 1', '{}', NULL, 'old 1', 'orders-source')");
 
@@ -182,7 +181,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aCutoffTimeForCallsIsRejectedIfTheQueryNeededToDateTheEventsIsMissing() throws IOException {
+  void importingPastEventsWithTheCallsFromOptionFailsIfTheirAgeIsUnknown() throws IOException {
     assertThat(refusal(TAKE_OVER)).contains("has no events yet", "query.sql");
 
     put("from a service");
@@ -207,7 +206,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aCutoffTimeForCallsIsRejectedIfAnEventsSourceRowWasChangedOrDeleted() throws IOException {
+  void importingPastEventsWithACutoffTimeFailsIfTheirSourceRowsHaveChanged() throws IOException {
     query(rows("changed", 1, LONG_AGO), rows("gone", 1, LONG_AGO), rows("twice", 1, LONG_AGO));
     produce();
     dispatch();
@@ -226,7 +225,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void aConsumerThatDeduplicatesByPubSubIdCannotSkipCallsForUnpublishedEvents() {
+  void importingHistoryFailsIfAnOldEventLacksThePubSubIdNeededToSkipItsCall() {
     settings.put("twinbox.consume.key", "message-id");
     put("old");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -266,7 +265,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void anEventFromBeforeTheCutoffTimeCausesNoCallEvenIfItHasNewerDuplicates() {
+  void importingHistorySkipsTheCallForAnOldEventEvenIfItHasNewerDuplicates() {
     settings.put("twinbox.consume.key", "payload.invoice");
     put("{\"invoice\": 1}");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -286,7 +285,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingPastEventsDoesNotSkipTheCallForAMessageAlreadyDeliveredOrAttempted() {
+  void importingPastEventsDoesNotCancelTheExternalCallsOfMessagesInProgress() {
     List.of("held back", "attempted", "called", "untouched").forEach(this::put);
     dispatch();
     repair(TAKE_OVER);
@@ -307,7 +306,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void anUndeliveredEventIsReportedTheSameWhetherOrNotItsCallWillBeSkipped() {
+  void skippingAnEventsExternalCallInAdvanceDoesNotMakeTheEventLookDelivered() {
     UUID id = put("old");
     settings.remove("twinbox.reconcile.inbox.url");
     repair("inbox-history --calls-from=" + Instant.now());
@@ -383,7 +382,6 @@ class HistoryCallsTest extends CommandTestBase {
     stop(dispatch);
   }
 
-  /** Consumes until the given number of events is applied, and returns the provider's requests. */
   private List<String> consume(int events, String... more) {
     List<String> all = new ArrayList<>(List.of(more));
     all.addAll(List.of("provider.url=" + provider.url(), "spring.datasource.url=" + inboxUrl));

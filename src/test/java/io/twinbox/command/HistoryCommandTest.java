@@ -53,8 +53,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void importedPastEventsAreAppliedFirstAndThoseBeforeTheCutoffTimeCauseNoCall()
-      throws IOException {
+  void importedPastEventsAreAppliedBeforeNewEvents() throws IOException {
     jdbc.execute("ALTER TABLE effect ADD n serial");
     topicFile(
         "post.sql",

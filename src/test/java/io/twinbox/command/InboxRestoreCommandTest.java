@@ -117,7 +117,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void callsThatMayHaveBeenMadeAreLeftToAnOperator() throws IOException {
+  void aRestoredMessageBecomesADeadLetterIfItsCallMayAlreadyHaveBeenMade() throws IOException {
     topicFile("call.camel.yaml", "");
     actAsMaintain();
     jdbc.execute(
@@ -151,8 +151,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void anEventEmittedAfterAnOutboxRestoreBecomesADeadLetterBecauseItsCallMayBeARepeat()
-      throws IOException {
+  void ifTheOutboxWasRestoredTooANewEventIsTreatedAsAPossibleDuplicate() throws IOException {
     topicFile("call.camel.yaml", "");
     put("emitted again");
 
@@ -161,7 +160,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theRepublishCommandAddsACreationTimeAttributeOnlyToPreviouslyPublishedEvents() {
+  void aRepublishedEventCarriesItsOriginalCreationTimeIfItWasPublishedBefore() {
     String published = published("published", null, 0);
     jdbc.execute("UPDATE pubsub_outbox SET created_at = '2026-01-01 10:00:00.5+01'");
     String discarded = put("never published").toString();
@@ -178,7 +177,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void eventsAreStoredUnderTheKeyThatTheConsumerUses() {
+  void recoveredEventsAreStoredUnderTheConsumersConfiguredMessageKey() {
     settings.put("twinbox.consume.key-attribute", "name");
     published("applied", null, 30);
     published("lost", null, 30);
@@ -216,7 +215,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void runningOnTheOldDatabaseInsteadOfTheRestoredOneIsDetected() {
+  void theInboxRestoreCommandDetectsThatItIsConnectedToTheOldDatabase() {
     applied(published("applied after the backup", null, 30));
     jdbc.execute("UPDATE transactional_inbox SET created_at = now() - interval '30 hours'");
     String command = RESTORE + " --stopped=" + hoursAgo(10) + " --reason=INC-7 --yes";
@@ -235,7 +234,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theCommandRefusesToRunWithUnsafeOptionsOrWhileTheConsumerIsRunning() throws IOException {
+  void theInboxRestoreCommandRefusesUnsafeOptionsAndARunningConsumer() throws IOException {
     String command = RESTORE + " --reason=INC-7 --yes";
     assertThat(run(command.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains("either --stopped or --with-outbox");
@@ -256,7 +255,8 @@ class InboxRestoreCommandTest extends CommandTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {"twinbox.consumer=mail", "TWINBOX_CONSUMER=mail", "\uFEFFtwinbox.consumer=mail"})
-  void theCommandWarnsIfItRunsInAnotherConsumersFolder(String setting) throws IOException {
+  void theInboxRestoreCommandWarnsIfItRunsInAnotherConsumersFolder(String setting)
+      throws IOException {
     topicFile("topic.properties", setting);
 
     repair(RESTORE + " --stopped=" + hoursAgo(1));
@@ -265,10 +265,9 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aRecoveredMessagesCallCountsAsPossiblyMadeEvenIfTheLocalFolderHasNoCallRoute() {
-    // The current folder has no call route, but its topic.properties does not say which consumer it
-    // belongs to. So the command must ask the database whether the selected consumer calls an
-    // external service.
+  void theInboxRestoreCommandAsksTheDatabaseWhetherAConsumerCallsAnExternalService() {
+    // The current folder may belong to another consumer. So `inbox-restore` must ask the database
+    // whether the selected consumer calls an external service.
     settings.put("twinbox.consumer", "mail");
     jdbc.execute(
         """

@@ -69,8 +69,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessThatCannotReadThePauseStateStartsNoWorkAndCountsAsStoppedAfterAMinute()
-      throws IOException {
+  void aProcessThatCannotCheckWhetherItIsPausedStartsNoWork() throws IOException {
     Pause process = process();
     clock.addAndGet(Duration.ofSeconds(15).toNanos());
     assertThat(process.tryBegin()).isFalse();
@@ -206,7 +205,7 @@ class PauseTest extends CommandTestBase {
 
   @Test
   @Tag("slow")
-  void aPausedDispatchPublishesNothingWithOrWithoutAnOrderingKey() {
+  void pausingTheDispatcherStopsBothOrderedAndUnorderedEvents() {
     createTopicAndSubscription(true);
     start("dispatch");
     repair("pause --part=dispatch --wait");
@@ -225,7 +224,7 @@ class PauseTest extends CommandTestBase {
    */
   @Test
   @Tag("long")
-  void aPausedConsumerKeepsItsLeasesSoNoMessageIsDeliveredAgain() {
+  void aPausedConsumerExtendsAckDeadlinesSoThatNoMessageIsRedelivered() {
     createTopicAndSubscription(true);
     repair("pause");
     start("dispatch,consume");

@@ -69,7 +69,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void withoutAnArgumentAProjectsFoldersAreReconciled(@TempDir Path project) throws IOException {
+  void theReconcileCommandCoversTheWholeProjectByDefault(@TempDir Path project) throws IOException {
     FileSystemUtils.copyRecursively(topicDir, project.resolve("topics/orders"));
     settings.put("twinbox.topic-dir", project.toString());
     settings.remove("topic.name");
@@ -115,7 +115,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void anOverdueScheduledEventIsNotReportedAsADifferenceBeforeOrAfterItIsEmitted() {
+  void anOverdueScheduledEventDoesNotMakeReconcileReportADifference() {
     jdbc.execute(
 """
 SELECT outbox_schedule('orders', 'x', event_key => 'x', due_at => now() - interval '3 days');
@@ -129,8 +129,7 @@ UPDATE booked SET at = now() - interval '3 days' WHERE amount = 314.99
   }
 
   @Test
-  void anEventForAPausedConsumerCountsAsLostOnlyAfterTheSubscriptionsRetention()
-      throws IOException {
+  void aPausedConsumersEventIsReportedAsLostOnlyOnceItHasExpiredInPubSub() throws IOException {
     jdbc.execute(
 """
 DELETE FROM transactional_inbox;

@@ -121,7 +121,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aCallRouteThatReadsAnSqlResultFromAHeaderFailsWithAdviceToUseAVariable() throws IOException {
+  void aCallThatPutsAnSqlResultInAHeaderFailsAndSuggestsAVariable() throws IOException {
     route(
         "call",
         """
@@ -186,7 +186,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void theRecipeForOauth2PassesCheckAndTestWithoutItsSecret() throws IOException {
+  void theDocumentedOauth2ExampleCanBeCheckedAndTestedWithoutItsSecret() throws IOException {
     route("call", SEND.formatted(Manual.block(PAGE, "OAuth2", "") + "&sslBundle=provider"));
     topicFile(
         "topic.properties",
@@ -199,8 +199,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aNonRetryableStatusStopsRetriesButAnEarlierAttemptMayStillHaveSucceeded()
-      throws IOException {
+  void aRefusedRetryLeavesTheOutcomeUnknownIfAnEarlierAttemptMayHaveSucceeded() throws IOException {
     route("call", SEND.formatted("?finalStatusCodes=422"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
     service.answerWith(
@@ -239,9 +238,7 @@ class RealServicesTest extends CommandTestBase {
     assertThat(service.requests()).hasSize(2);
   }
 
-  /**
-   * Tolerates the few 429s that a stalled machine causes. CallThrottleTest checks the exact rate.
-   */
+  /** Tolerates a few 429s caused by a slow machine. CallThrottleTest checks the exact rate. */
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "1, 10"})
   void threePodsShareARateLimit(int requestsPerCall, int messagesPerCall) throws IOException {

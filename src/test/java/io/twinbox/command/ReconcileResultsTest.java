@@ -18,7 +18,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aDifferenceStaysOpenUntilItsTimeRangeBalancesOrAnOperatorAcceptsIt() throws IOException {
+  void aMismatchInTotalsIsReportedUntilItIsFixedOrAnOperatorAcceptsIt() throws IOException {
     record("balanced", true, 1, 20);
     assertThat(amounts("state", "health", "detail"))
         .containsExactly(
@@ -107,7 +107,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aNightlyReconcileWithoutTotalsQueriesCanStillBeReportedAsOverdue() throws IOException {
+  void theNightlyReconcileCanBeOverdueEvenIfItHasNoAmountsToCompare() throws IOException {
     record("different", true, 1, 20);
 
     expect("{}", false);

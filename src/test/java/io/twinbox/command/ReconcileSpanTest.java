@@ -74,7 +74,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void theCsvOmitsADifferenceThatABackfillCouldStillResolve() throws IOException {
+  void theReconcileCsvOmitsDifferencesWhileSourceRowsMayStillBeEmitted() throws IOException {
     readFrom("usage", daysAgo(5));
     row("missed", "EUR", "1", null, daysAgo(4));
     Path consumer = Files.createDirectory(topicDir.resolve("ledger"));
@@ -122,7 +122,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void anOldDifferenceIsComparedEveryNightUntilItIsCorrectedOrAccepted() throws IOException {
+  void theNightlyRunKeepsReportingAnOldMismatchUntilItIsCorrectedOrAccepted() throws IOException {
     row("old", "EUR", "100", "10", daysAgo(100));
     assertThat(result("--scheduled")).isEqualTo("balanced");
     assertThat(result("--from=" + daysAgo(101))).isEqualTo("different");

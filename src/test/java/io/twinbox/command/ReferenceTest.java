@@ -52,7 +52,7 @@ class ReferenceTest {
   }
 
   @Test
-  void theReferenceListsExactlyTheMetrics() throws IOException {
+  void theReferenceManualListsAllExistingMetricsAndNoOthers() throws IOException {
     List<String> metrics = new ArrayList<>();
     for (SqlFile file : SqlFile.readAll("metric", noTopic)) {
       file.fields().forEach(column -> metrics.add("twinbox_" + file.name() + "_" + column.name()));
@@ -98,7 +98,7 @@ class ReferenceTest {
   }
 
   @Test
-  void theRunbookHasExactlyTheAlerts() throws IOException {
+  void theRunbookDocumentsEveryDefinedAlertAndNoOthers() throws IOException {
     assertThat(find("(?m)^### (.+)", section("docs/runbook.md", "Alerts")))
         .containsExactlyInAnyOrderElementsOf(find("alert: (\\w+)", read("k8s/alerts/rules.yaml")));
   }

@@ -92,7 +92,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void aScriptCanStillChooseTheDatabaseWithItsUrl() throws IOException {
+  void aRepairCommandUsesTheDatabaseGivenInTheDatasourceUrl() throws IOException {
     deadLetter(ownDatabase(), "ledger");
     settings.put("spring.datasource.url", settings.get(INBOX_URL));
 
@@ -135,7 +135,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void aRepeatedRepairSucceedsButOneWhoseIdsAreUnknownFails() throws IOException {
+  void aRepairSucceedsForAlreadyRepairedIdsButFailsForUnknownIds() throws IOException {
     deadLetter(jdbc, "ledger");
     String group = rows("failures", "group").get(0);
     repair("inbox-replay --ids=" + group);
@@ -177,7 +177,7 @@ class RepairTargetTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theRepairCommandThatReconcilePrintsWorksFromTheSameDirectory(boolean twoDatabases)
+  void aRepairCommandSuggestedByReconcileCanBeRunAsPrinted(boolean twoDatabases)
       throws IOException {
     JdbcTemplate inbox = twoDatabases ? ownDatabase() : jdbc;
     deadLetter(inbox, "ledger");

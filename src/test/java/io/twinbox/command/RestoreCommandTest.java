@@ -53,7 +53,8 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
           unknown, in doubt              | 502, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made
           unknown, in doubt, partly done | An earlier request has succeeded. The service answered 502
           """)
-  void restoreSucceedsIfTheBackupContainsADeadLetterWithAFailedCall(String state, String error) {
+  void theRestoreCommandSucceedsIfTheBackupHasADeadLetterWithAFailedCall(
+      String state, String error) {
     jdbc.execute(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('charges', 'k')");
     jdbc.update(
@@ -62,8 +63,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
         """,
         error);
-    // Tell Twinbox that the call was never made. In the second test case this has no effect,
-    // because one of the call's requests has already succeeded.
+    // Mark the call as never made. This has no effect if one of its requests has succeeded.
     jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
 
     assertThat(repair("restore")).contains("The hold has ended");
@@ -73,7 +73,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void noCommandCommitsWithoutAReason() {
+  void recoveryCommandsRefuseToMakeChangesWithoutTheReasonOption() {
     settings.put("twinbox.consumer", "charges");
     for (String command :
         List.of(
@@ -145,7 +145,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theDatabaseStaysOnHoldIfInboxRestoreCannotReachTheOutbox() {
+  void workStaysStoppedIfTheInboxRestoreCommandCannotReachTheOutbox() {
     String command = "inbox-restore --with-outbox --backup=" + Instant.now().minusSeconds(3600);
 
     assertThat(commit(command)).isOne();
@@ -166,7 +166,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void twoSettingsThatNameTheSameDatabaseRestoreItOnce() {
+  void aDatabaseConfiguredAsBothOutboxAndInboxIsRestoredOnlyOnce() {
     emit("lost");
     settings.put("twinbox.reconcile.inbox.url", databaseUrl);
     settings.put("twinbox.reconcile.inbox.username", LocalPostgres.USER);
@@ -276,7 +276,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theRestoreCommandMarksEvenDiscardedEventsAsPossiblyPublishedAlready() {
+  void theRestoreCommandMarksDiscardedEventsAsPossibleDuplicates() {
     String id = emit("discarded");
     repair("outbox-discard --ids=" + id);
     jdbc.execute("UPDATE pubsub_outbox SET created_at = now() - interval '1 day'");
@@ -287,7 +287,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void callsInDoubtAreListedEvenInThePodOfAnotherTopic() throws IOException {
+  void unresolvedCallsAfterARestoreAreListedWhicheverTopicIsConfigured() throws IOException {
     emit("a");
     emit("b");
     repair("restore");
@@ -324,7 +324,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void restoreLooksForLostEventsAsFarBackAsTheSubscriptionsRetention() {
+  void theRestoreCommandSearchesTheSubscriptionsWholeRetentionPeriodForLostEvents() {
     createTopicAndSubscription();
     jdbc.update("UPDATE transactional_inbox_consumer SET subscription = ?", SUBSCRIPTION_PATH);
     emit("waiting");
@@ -343,7 +343,7 @@ INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now(
   }
 
   @Test
-  void eventsEmittedWhileRestoreRunsAreMarkedAsInDoubt() throws Exception {
+  void eventsEmittedDuringTheRestoreCommandAreMarkedAsPossibleDuplicates() throws Exception {
     createTopicAndSubscription();
     emit("before");
     try (Connection blocker = jdbc.getDataSource().getConnection();

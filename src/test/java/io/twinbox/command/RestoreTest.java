@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestoreTest extends RestoreTestBase {
 
   @Test
-  void nobodyIsChargedOrMailedTwiceThroughAChainOfConsumers() throws Exception {
+  void aRestoreRepeatsNeitherAChargeNorTheMailThatTheChargeTriggers() throws Exception {
     List<String> mails = new CopyOnWriteArrayList<>();
     try (LocalProvider mailService = new LocalProvider(0)) {
       mailService.answerWith(request -> new Answer(mails.add(request.body()) ? 202 : 500, "sent"));
@@ -60,8 +60,8 @@ class RestoreTest extends RestoreTestBase {
       eventually().until(() -> count("transactional_inbox") == 40);
       assertThat(mails).containsExactlyInAnyOrderElementsOf(applied());
 
-      // Events that are new since the restore cannot have caused a mail yet. So their mails are
-      // sent without waiting for an operator's decision.
+      // Events that are first emitted after the restore cannot be duplicates, so their mails are
+      // sent without an operator's approval.
       emitAndApply(5);
       eventually().until(() -> mails.size() == 25);
     }
@@ -199,8 +199,7 @@ class RestoreTest extends RestoreTestBase {
   }
 
   @Test
-  void aResponseThatArrivesAfterARestoreIsDetectedIsSavedUntilItsMessageIsReplayed()
-      throws Exception {
+  void aCallInFlightDuringARestoreKeepsItsResponseAndIsNotRepeated() throws Exception {
     startWithInboxIn(databaseUrl);
     emitAndApply(1);
     provider.hold();

@@ -62,7 +62,7 @@ abstract class RestoreTestBase extends CommandTestBase {
     topicFile(
         "post.sql",
         "INSERT INTO effect (what, response) VALUES (convert_from(:#${body}, 'UTF8'), :#${variable.response})");
-    // The mock provider remembers only successes, so a refused request can succeed on a retry.
+    // The mock provider deduplicates only successful charges, so a refused one can be retried.
     provider.answerWith(
         request ->
             refused.contains(request.body())
@@ -143,7 +143,6 @@ abstract class RestoreTestBase extends CommandTestBase {
     return poll(inbox, sql -> sql.queryForList("SELECT what FROM effect ORDER BY n", String.class));
   }
 
-  /** Writes the provider's CSV export, and returns the --made option with the file's path. */
   String export(Stream<String> rows) throws IOException {
     return "--made=" + Files.write(topicDir.resolve("export.csv"), rows.toList());
   }
@@ -152,7 +151,6 @@ abstract class RestoreTestBase extends CommandTestBase {
     return export(charges.stream().map(made -> made.key + ",charged-" + made.event));
   }
 
-  /** Waits until the given number of calls is in doubt, and runs call-settle with an export. */
   void settle(int calls) throws IOException {
     eventually()
         .until(

@@ -35,7 +35,6 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
         delay);
   }
 
-  /** Emits the due scheduled events as twinbox_dispatch, and returns the outbox's payloads. */
   private List<String> move() {
     jdbc.execute("SET ROLE twinbox_dispatch; SELECT outbox_move_due('orders')");
     return jdbc.queryForList(
@@ -197,7 +196,7 @@ class ScheduledEventsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aRestoreMarksScheduledEventsAsInDoubtIfTheyMayHaveBeenEmittedAlready() {
+  void aRestoreFlagsScheduledEventsThatMayHaveBeenEmittedAlready() {
     schedule("due in the lost time", "-30 minutes", null);
     schedule("due after the hold", "1 day", null);
     jdbc.execute("UPDATE pubsub_outbox_scheduled SET scheduled_at = now() - interval '1 day'");

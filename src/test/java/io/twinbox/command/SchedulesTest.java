@@ -109,7 +109,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aBackfillRunsWithoutThePermissionForTheAuditTrail() throws Exception {
+  void aBackfillWorksForAUserWhoMayNotWriteToTheAuditTrail() throws Exception {
     jdbc.execute(SqlResources.read("sql/roles/create-roles.sql"));
     jdbc.execute(SqlResources.read("sql/schema/R__roles.sql"));
     jdbc.execute("CREATE ROLE backfiller LOGIN PASSWORD 'p' IN ROLE twinbox_produce");

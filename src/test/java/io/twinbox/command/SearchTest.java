@@ -78,8 +78,7 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void failureListsAlwaysShowTheEventKeyButShowTheTypeOnlyIfPayloadsMayBeShown()
-      throws IOException {
+  void listsOfFailuresHideTheEventTypeIfPayloadsAreHidden() throws IOException {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)

@@ -75,8 +75,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void selectingByFolderNameOrConfiguredNameLoadsTheFoldersSettingsAndOperations()
-      throws IOException {
+  void theTopicAndConsumerOptionsAcceptAFolderNameOrAConfiguredName() throws IOException {
     // --topic and --consumer must override a consumer that is set in the environment.
     settings.put("twinbox.consumer", "stock-ledger");
     for (String command :
@@ -179,7 +178,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void listsCoverEveryTopicByDefaultAndAnEmptyListSaysWhatWasSearched() throws IOException {
+  void listCommandsCoverAllTopicsUnlessOneIsSelected() throws IOException {
     jdbc.execute(
         "SELECT outbox_put(topic, '{}', event_key => 'INV-1') FROM unnest(ARRAY['stock', 'unread']) AS topic");
     deadLetter("of-another-publisher");
@@ -253,8 +252,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void aCustomOperationThatOnlyOneSubfolderDefinesRunsWithoutSelectingTheFolder()
-      throws IOException {
+  void aCustomOperationIsFoundAutomaticallyIfOnlyOneSubfolderDefinesIt() throws IOException {
     Files.writeString(topicDir.resolve("project/topics/sales/audit/mine.operation.sql"), WHO);
 
     assertThat(rows("mine", "who")).containsExactly("orders|orders-audit|payload.id");

@@ -85,8 +85,7 @@ class SettledTotalsTest extends TotalsTestBase {
 
   @ParameterizedTest
   @ValueSource(strings = {"attributes.outbox_id", "payload.id"})
-  void totalsAreComparedOnlyForTheTimeBeforeAnEventThatIsNotYetApplied(String keyParts)
-      throws Exception {
+  void totalsAreComparedOnlyUpToTheOldestUnappliedEvent(String keyParts) throws Exception {
     topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=" + keyParts);
     String key = keyParts.equals("payload.id") ? "late" : event.toString();
     assertResult("balanced", ago(240));
@@ -125,8 +124,8 @@ class SettledTotalsTest extends TotalsTestBase {
         "UPDATE transactional_inbox_consumer SET seen_at = now() - interval '2 minutes'",
         "DELETE FROM transactional_inbox_consumer"
       })
-  void aConsumersBacklogMakesReconcilingInconclusiveUnlessOlderTotalsDiffer(
-      String pausedResumedOrDown) throws Exception {
+  void theReconcileCommandComparesOnlyTotalsFromBeforeAConsumersBacklog(String pausedResumedOrDown)
+      throws Exception {
     publishTwentyMinutesAgo();
     jdbc.execute(pausedResumedOrDown);
 
@@ -197,7 +196,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aKnownMismatchInASumStaysReportedWhileTheSumIsTooRecentToCompareAgain() throws Exception {
+  void aMismatchInATotalStaysReportedUntilTheTotalCanBeComparedAgain() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
@@ -298,7 +297,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void totalsInAConsumersOwnDatabaseAreComparedWithOrWithoutAccessToTheOutbox() throws Exception {
+  void reconcileComparesTotalsWhenTheConsumerHasASeparateDatabase() throws Exception {
     String inboxUrl = createDatabase();
     JdbcTemplate inbox = new JdbcTemplate(dataSource(inboxUrl));
     inbox.execute(

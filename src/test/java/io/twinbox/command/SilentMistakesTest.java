@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the mistakes that twinbox.edition=0.9 rejects at runtime, in tests and in checks. */
+/** Tests that twinbox.edition=0.9 reports user mistakes that would otherwise go unnoticed. */
 @Tag("slow")
 class SilentMistakesTest extends CommandTestBase {
 
@@ -50,7 +50,8 @@ class SilentMistakesTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
-  void anUpdateThatMatchesNoRowFailsAndIsAppliedOnceAfterAReplay(int batchSize) throws IOException {
+  void anUpdateThatMatchesNoRowCausesADeadLetterThatCanBeReplayed(int batchSize)
+      throws IOException {
     properties("", EDITION + "twinbox.consume.batch-size=" + batchSize);
     jdbc.execute("CREATE TABLE stock AS SELECT generate_series(1, 29) AS id, 0 AS n");
     route(
@@ -85,7 +86,7 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void ifOnlyTheFirstOfACallsRequestsSucceededAnOperatorMustSupplyTheResponse() throws IOException {
+  void anOperatorMustSupplyTheResponseForACallThatFailedHalfway() throws IOException {
     replayAfterFixing(
         "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
     awaitDeadLetter();
@@ -122,7 +123,7 @@ class SilentMistakesTest extends CommandTestBase {
         "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
         "call | " + REFUND + " | The request was not sent"
       })
-  void aMissingFieldOrAnUpdateOfNoRowsFailsATestOnlyIfTheProjectOptsIntoNewerRules(
+  void aSilentMistakeSuchAsAMissingFieldFailsATestOnlyUnderTheStricterEdition(
       String route, String steps, String error) throws IOException {
     route("", route, steps);
     topicFile(

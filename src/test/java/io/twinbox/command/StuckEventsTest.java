@@ -96,7 +96,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void aListFitsATerminalAndSaysWhatItLeavesOut() {
+  void theDeadLetterListFitsTheTerminalWidthAndSaysWhenRowsAreOmitted() {
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET reason = reason || E'\\x1b[2J' WHERE id = 1");
 
@@ -126,8 +126,7 @@ class StuckEventsTest extends CommandTestBase {
       assertThat(rows("inbox-replay --reason=why --ids=" + nothing, "requested"))
           .containsExactly("0");
     }
-    // Each consumer has its own message for an event. So an event id alone, without a consumer,
-    // must not select any message.
+    // Each consumer has its own copy of an event, so discarding one requires naming the consumer.
     settings.put("twinbox.consumer", "");
     assertThat(rows("inbox-discard --reason=why --ids=" + id(7), "discarded")).containsExactly("0");
   }
@@ -155,7 +154,6 @@ class StuckEventsTest extends CommandTestBase {
         CompletableFuture.supplyAsync(
             () -> run("inbox-replay", "--ids=2,3", "--reason=why", "--yes", "--wait"));
     eventually().until(() -> count("inbox_dead WHERE replay") == 3);
-    // Simulate the consumer, which applies messages 1 and 2 and fails on message 3.
     jdbc.execute(
         """
         DELETE FROM transactional_inbox_dead_letter WHERE id <= 2;
@@ -274,7 +272,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void reconcileSaysWhatHoldsEventsBack() {
+  void theReconcileCommandReportsEventsThatAreBlockedByADeadLetter() {
     assertThat(run("reconcile", "--from=2000-01-01")).isEqualTo(1);
 
     assertThat(out.toString())
@@ -298,7 +296,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void republishingSaysHowManyEventsAConsumerWillIgnore() {
+  void republishingReportsHowManyOfTheEventsAConsumerHasAlreadyApplied() {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('mail', ?), ('mail', ?)", id(1), id(2));
 
     assertThat(repair("outbox-republish --ids=E-1,E-2,E-3")).contains("already_applied\n3 3 2");

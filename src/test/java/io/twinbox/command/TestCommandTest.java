@@ -190,7 +190,7 @@ class TestCommandTest {
   }
 
   @Test
-  void mistakesInTheFilesAreNamedWithTheirLine() throws IOException {
+  void theTestCommandReportsFileErrorsWithLineNumbers() throws IOException {
     assertThat(
             test(
                 """

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class TopicMoveTest extends CommandTestBase {
 
   @Test
-  void eventsKeepTheirIdsInAnotherPubSubTopic() {
+  void eventIdsStayTheSameAfterSwitchingToAnotherPubSubTopic() {
     String emit = "SELECT outbox_put('orders', ?, event_key => ?)";
     createTopicAndSubscription();
     start("dispatch,consume");

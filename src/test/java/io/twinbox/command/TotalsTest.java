@@ -211,7 +211,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void theTopicsQueryAndACancelledQueryCountTowardsTheDailyCostLimit() throws Exception {
+  void theRecordedBigQueryCostIncludesCancelledQueriesAndTheTopicsOwnQuery() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     String billed = "SELECT bytes_billed FROM reconcile_result ORDER BY id DESC LIMIT 1";
     bigQuery.faults().failJobs(1, 400, "stopped");

@@ -58,10 +58,6 @@ abstract class TotalsTestBase extends CommandTestBase {
     topicFile("revenue.totals.postgres.sql", inPostgres);
   }
 
-  /**
-   * Adds a row with the amount {@code used} to BigQuery, and one with the amount {@code booked} to
-   * PostgreSQL. A null amount adds no row.
-   */
   void row(String customer, String currency, String used, String booked, String arrived) {
     if (used != null) {
       JsonNode row =
@@ -110,7 +106,6 @@ abstract class TotalsTestBase extends CommandTestBase {
         time);
   }
 
-  /** Records an event as published at the given time and, optionally, as applied at that time. */
   void published(String key, String time, boolean applied) {
     jdbc.update(
         """
@@ -125,7 +120,6 @@ abstract class TotalsTestBase extends CommandTestBase {
         applied);
   }
 
-  /** Returns the first comparison of totals in the output of the last {@code reconcile --json}. */
   JsonNode balance() {
     try {
       return new ObjectMapper().readTree(out.toString()).at("/0/amounts/0");

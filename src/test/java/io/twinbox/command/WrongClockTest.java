@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class WrongClockTest extends CommandTestBase {
 
   @Test
-  void eventsThatAWrongClockMadeDueFarInTheFutureAreCountedAndCanBeReplayed() {
+  void eventsPostponedByAWrongClockAreReportedAndCanBeReplayed() {
     settings.put("twinbox.consumer", "ledger");
     put("postponed");
     put("retried soon");

@@ -33,8 +33,7 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aMissingSafetySettingFailsAStrictCheckOnlyIfTheProjectOptsIntoNewerRules()
-      throws IOException {
+  void aMissingSafetySettingIsAWarningOnlyIfStricterRulesAreEnabled() throws IOException {
     topicFile("topic.properties", PROVIDER);
     assertThat(checkStrictly(0))
         .containsPattern("note: .*Set twinbox.produce.from.*has run already.*1970-01-01T00:00:00Z")
@@ -43,8 +42,8 @@ class EditionTest extends TwinboxTest {
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
     assertThat(checkStrictly(1)).contains(": 2 warnings", "found: 2");
 
-    // The check demands that these two settings are set explicitly. It must accept a value that
-    // equals the default, a name in camel case, and a variable that exists only in production.
+    // `check --strict` demands explicit values for these two settings. They must count as set
+    // despite an undefined variable, a name in camel case, and a value that equals the default.
     String choices = "twinbox.produce.from=${START}\ntwinbox.consume.repeatCall=23h\n";
     topicFile("topic.properties", PROVIDER + CURRENT + choices);
     assertThat(checkStrictly(0)).doesNotContain("Set twinbox");
@@ -60,7 +59,7 @@ class EditionTest extends TwinboxTest {
           {choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}}     | false
           {validate: {simple: "${variable.response} != null"}}                    | false
           """)
-  void theCheckCommandPointsOutThatACallIsAlsoMadeForEventsThatTheHandlerSkips(
+  void theCheckCommandNotesThatAFilterInTheHandlerDoesNotPreventTheExternalCall(
       String step, boolean isNoted) throws IOException {
     topicFile("topic.properties", PROVIDER);
     topicFile("handle.camel.yaml", "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));
@@ -69,8 +68,7 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aTopicThatOptsIntoNewerRulesDoesNotStartWithoutTheSettingsThatTheyRequire()
-      throws IOException {
+  void startupFailsIfASettingThatTheConfiguredEditionRequiresIsMissing() throws IOException {
     topicFile("topic.properties", PROVIDER + CURRENT);
     createTopicAndSubscription();
 

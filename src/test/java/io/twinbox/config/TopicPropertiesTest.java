@@ -147,8 +147,7 @@ class TopicPropertiesTest {
                   .formatted(
                       problems.get(written),
                       keep.formatted(exact, correct.getOrDefault(written, "stock"))));
-      // The error suggests writing the consumer's name with explicit escapes, so that the name
-      // stays exactly as earlier versions read it. That spelling must pass the check.
+      // The escaped spelling that the error suggests for keeping the old name must itself be valid.
       ConfigurableEnvironment kept = load("twinbox.consumer=" + exact);
       assertThat(findings(kept)).isEmpty();
     }
@@ -159,7 +158,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void aVariableWithATrailingLineBreakOrQuotesIsReported() {
+  void anEnvironmentVariableWithATrailingLineBreakOrQuotesIsReported() {
     assertThat(findings(load(Map.of("TWINBOX_SOURCE", "shop\n", "SHOP", " 'a' "))))
         .isEqualTo(
             "TWINBOX_SOURCE begins or ends with a space or line break, which is part of the value."
@@ -210,7 +209,8 @@ class TopicPropertiesTest {
         "consume.lock-timeout=10 s | consume.lock-timeout cannot be `10 s`. Write a duration with",
         "maintain.payload-retention=31 | maintain.payload-retention must be at least an hour,",
       })
-  void aValueThatAProcessWouldRefuseIsReported(String setting, String message) throws IOException {
+  void anInvalidSettingValueIsReportedWithItsLine(String setting, String message)
+      throws IOException {
     assertThat(BindingCheck.check(load("a=b\ntwinbox." + setting)))
         .singleElement()
         .asString()

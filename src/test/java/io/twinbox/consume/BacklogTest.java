@@ -43,7 +43,6 @@ class BacklogTest extends TwinboxTest {
         .start();
   }
 
-  /** Returns events mixed with duplicates. Half of the duplicates are close to their original. */
   private static List<PubsubMessage> eventsWithCopies() {
     Random random = new Random(1);
     List<PubsubMessage> messages = new ArrayList<>();

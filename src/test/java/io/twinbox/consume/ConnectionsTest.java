@@ -23,8 +23,7 @@ class ConnectionsTest extends TwinboxTest {
   }
 
   @Test
-  void handlersWaitingForALockAreCancelledEvenIfThereAreAsManyAsPooledConnections()
-      throws Exception {
+  void handlersWaitingForALockAreCancelledEvenIfTheConnectionPoolIsExhausted() throws Exception {
     createTopicAndSubscription();
     start(
         "consume",

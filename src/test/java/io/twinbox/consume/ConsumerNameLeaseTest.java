@@ -13,7 +13,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Tag("slow")
 class ConsumerNameLeaseTest extends TwinboxTest {
 
-  /** If two subscriptions shared a consumer name, only one of them would apply each event. */
+  /** The subscriptions would share an inbox, so each would skip events that the other applied. */
   @Test
   void ifTwoSubscriptionsShareAConsumerNameOnlyOneIsReadAtATime() throws Exception {
     createTopicAndSubscription();

@@ -45,10 +45,6 @@ class EditedRoutesTest extends TwinboxTest {
   private static final String MISHANDLED =
       "The built-in routes did not apply the message exactly once. See docs/edit-built-in-routes.md";
 
-  /**
-   * Abbreviations for the YAML snippets in the test cases. ODD is a condition that matches only the
-   * message with the id "odd", and OTHER matches all other messages.
-   */
   private static final Map<String, String> SHORT =
       Map.of(
           "ODD", "simple: \"${header.outbox_id} == 'odd'\"",
@@ -241,7 +237,7 @@ class EditedRoutesTest extends TwinboxTest {
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [HANDLE, {filter: {ODD, steps: [{rollback: {markRollbackOnlyLast: true}}]}}]}}]}}
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [{choice: {when: [{ODD, steps: [{wireTap: {uri: 'direct:handle'}}]}], otherwise: {steps: [HANDLE]}}}]}}]}}
           """)
-  void aMessageThatAnEditedRouteSkipsBecomesADeadLetterEvenInABatch(
+  void aBatchedMessageBecomesADeadLetterIfAUserEditsABuiltInRouteToSkipIt(
       String route, String payload, String steps, CapturedOutput output) throws Exception {
     replaceSteps(route, steps);
     int logged = output.length();
@@ -342,7 +338,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageThatAnEditedReplayRouteSkipsStaysStored() throws Exception {
+  void aStoredMessageIsNotLostIfAUserEditsTheReplayRouteToSkipIt() throws Exception {
     send("odd", "fails");
     insertBefore("replay", "replay-attempt", "{stop: {}}");
 

@@ -43,7 +43,7 @@ class LargeMessagesTest extends TwinboxTest {
   /** The heap has room to parse only one payload of a million small JSON objects at a time. */
   @Test
   @Tag("slow")
-  void aBacklogIsAppliedWithinThePodsHeap() {
+  void aBacklogOfLargeMessagesIsAppliedWithoutRunningOutOfMemory() {
     applyBacklog(2, 1);
   }
 

@@ -100,10 +100,7 @@ public final class ManualWorkers {
       route.accept(delivery);
     }
 
-    /**
-     * Reports the source as closed, so that the worker gives up if it cannot store a failed
-     * message. With an open source, it would retry.
-     */
+    /** Returns false, so that a worker does not keep retrying when it cannot store a message. */
     @Override
     public boolean isOpen() {
       return false;

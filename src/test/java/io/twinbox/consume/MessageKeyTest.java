@@ -57,7 +57,6 @@ class MessageKeyTest {
         .build();
   }
 
-  /** Returns the message key, and asserts that the SQL function for repairs computes the same. */
   private static String key(String setting, String payload, Map<String, String> attributes) {
     PubsubMessage message = message(payload, attributes);
     String key = keys(setting).of(message);
@@ -113,12 +112,11 @@ class MessageKeyTest {
   }
 
   /**
-   * If the message key is a single attribute whose value is too long, the key counts as missing, as
-   * in version 0.3.0. Hashing the value instead could give a message a second key, because an
-   * operator may already have assigned one by hand.
+   * Version 0.3.0 treated an overlong key attribute as missing, so an operator may have assigned a
+   * message key by hand. Hashing the attribute now would give that message a second key.
    */
   @Test
-  void anOverlongCompositeKeyIsHashedButAnOverlongSimpleKeyCountsAsMissing() {
+  void aMessageKeyThatIsTooLongIsHashedIfItHasSeveralPartsAndOtherwiseRejected() {
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256)))).hasSize(256);
     assertThat(key("attributes.a", "", Map.of("a", "ü".repeat(256) + "x"))).isNull();
     assertThat(key("message-id,attributes.a", "", Map.of("a", "x".repeat(195)))).hasSize(200);
@@ -127,7 +125,7 @@ class MessageKeyTest {
   }
 
   @Test
-  void differentListsOfValuesHaveDifferentKeys() {
+  void compositeMessageKeysWithDifferentPartsNeverCollide() {
     List<String> pieces = List.of("a", ":", "%", "3A", "%3A", ",", "/", "\"", "東", "😀".repeat(9));
     Random random = new Random(36);
     Map<String, List<String>> lists = new HashMap<>();

@@ -93,7 +93,7 @@ class MessageSchedulerTest {
    * So a pod must finish all messages of some keys, or new pods would get no work.
    */
   @Test
-  void oneOrderingKeyGetsPriorityUntilItsQueueIsEmptyWhileTheOthersTakeTurns()
+  void oneWorkerDrainsASingleOrderingKeyWhileAnotherRotatesThroughTheRest()
       throws InterruptedException {
     scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
@@ -150,7 +150,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void aNewMessageWaitsForRetriesWithTheSameOrderingKeyUnlessItsQueueIsTooLong()
+  void aNewMessageWaitsInMemoryBehindRetriesUnlessTooManyMessagesAreWaiting()
       throws InterruptedException {
     addStored("first", "C");
     add("fresh", "C", 0);
@@ -169,7 +169,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void whenAMessageIsPostponedThoseQueuedWithTheSameOrderingKeyAreSetAsideTogether()
+  void postponingAMessageHoldsBackAllQueuedMessagesWithItsOrderingKey()
       throws InterruptedException {
     IntStream.range(0, 4).forEach(i -> add("event " + i, "C", 0));
     Assignment failed = next("event 0");

@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Test;
 class OrderingKeysTest extends TwinboxTest {
 
   /**
-   * Pub/Sub's keep-alive responses do not say that the subscription is ordered. Google's client
-   * delivers messages on another thread, so a keep-alive can be processed before an earlier
-   * message. That message must still keep its ordering key.
+   * Twinbox learns from Pub/Sub's responses whether a subscription is ordered, but keep-alives omit
+   * that flag. One can overtake a message, because Google's client delivers on another thread.
    */
   @Test
-  void aMessageKeepsItsOrderingKeyIfAPubSubKeepAliveResponseOvertakesIt() {
+  void aPubSubKeepAliveResponseDoesNotEraseTheOrderingKeyOfAWaitingMessage() {
     createTopicAndSubscription(true);
     pubSub.faults().sendKeepAlives();
     publish(List.of(message("event", Map.of(), "customer")));

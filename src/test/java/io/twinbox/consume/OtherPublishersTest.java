@@ -28,7 +28,7 @@ class OtherPublishersTest {
   private static final String CHANGE =
       "{'before': null, 'after': {'id': %d}, 'source': {'txId': 560, 'lsn': %d}, 'op': 'c'}";
 
-  /** Sample events of each publisher, which differ from each other as little as possible. */
+  /** Nearly identical events of each publisher, which must not be mistaken for duplicates. */
   private static final Map<String, List<PubsubMessage>> EVENTS =
       Map.of(
           "Twinbox",

@@ -118,7 +118,7 @@ class SerializableTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void eventsThatAllChangeOneRowKeepTheirOrder() throws Exception {
+  void eventsAreAppliedInOrderEvenIfTheyAllUpdateTheSameRow() throws Exception {
     jdbc.execute("CREATE TABLE total AS SELECT 0 AS guests");
     topicFile(
         "post.sql", "UPDATE total SET guests = guests + 1; INSERT INTO request VALUES (:#guest)");

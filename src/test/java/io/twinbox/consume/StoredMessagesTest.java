@@ -35,7 +35,7 @@ class StoredMessagesTest extends TwinboxTest {
    * has committed. This can happen while the commit waits for a replica.
    */
   @Test
-  void aMessageStoredWhileTheOneBeforeItIsCommittedDoesNotWaitForever() throws Exception {
+  void aMessageStoredWhileItsPredecessorIsCommittingStillBecomesDue() throws Exception {
     store("first", "now()");
     try (Connection other = dataSource(databaseUrl).getConnection();
         Statement applies = other.createStatement()) {
@@ -51,8 +51,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   private void applied(String key) {
-    // Only delete the row, like a pod that does not know that other messages may be waiting for
-    // this one.
+    // Simulate a pod that deletes the applied message without waking the messages behind it.
     jdbc.update(
         "DELETE FROM transactional_inbox_dead_letter WHERE dead_letter_key = 'key:' || ?", key);
   }
@@ -65,7 +64,6 @@ class StoredMessagesTest extends TwinboxTest {
     store("fourth", "NULL");
     assertThat(take()).isEmpty();
 
-    // An operator discards the second message while the first is still stored.
     jdbc.queryForList(
         "SELECT inbox_discard(ARRAY[id], 'test') FROM transactional_inbox_dead_letter WHERE"
             + " idempotency_key = 'second'");
@@ -78,7 +76,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageStillWaitingForAnAlreadyAppliedPredecessorIsScheduledAgain() {
+  void aMessageStuckBehindAnAlreadyAppliedMessageIsReleased() {
     store("left over", "'infinity'");
     store("second", "NULL");
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'left over')");

@@ -97,7 +97,7 @@ class TracesTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void oneTraceLeadsFromOutboxPutThroughAFailureAndARetryToTheProvider(CapturedOutput log) {
+  void aTraceFollowsAnEventFromTheOutboxToTheExternalServiceAcrossRetries(CapturedOutput log) {
     String trace = newTrace();
     provider.answerWith(
         request -> provider.requests().size() == 1 ? new Answer(503, "Mia Berg") : null);
@@ -233,7 +233,6 @@ class TracesTest extends TwinboxTest {
             spans -> spans.size() == count);
   }
 
-  /** Returns an attribute of the event that the handler emitted for the given message. */
   private String emitted(String id, String attribute) {
     return jdbc.queryForObject(
         "SELECT attributes ->> ? FROM pubsub_outbox WHERE attributes ->> 'of' = ?",

@@ -56,8 +56,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void aReplayFilteredByAnOrdinaryErrorTextNeverSelectsMessagesBlockedByARestore()
-      throws IOException {
+  void ordinaryErrorsDoNotUseThePhrasesReservedForErrorsAfterARestore() throws IOException {
     Stream.Builder<String> texts = Stream.<String>builder().add("service").add("key").add("%");
     for (Path file : sources(".*/(consume|handler/call|handler/request)/\\w+\\.java")) {
       Pattern.compile("\"(.*)\"")
@@ -73,7 +72,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void sqlFilesAgreeOnTheErrorTextThatIdentifiesMessagesCopiedFromTheOutbox() throws IOException {
+  void theSqlThatMarksAMessageAsRestoredAndTheSqlThatFindsItUseTheSameText() throws IOException {
     String why =
         "inbox-history waives a stored message's call only if its error begins with Restored";
 
@@ -101,7 +100,7 @@ class ErrorProtocolTest {
                                 | 'An earlier request has succeeded. ' | partly_done
                                 | '. An earlier request of this call has succeeded. ' | partly_done
           """)
-  void storingAKnownErrorTextUpdatesTheStateOfTheMessageOrItsCall(
+  void theDatabaseInfersAFailedMessagesStateFromKnownPhrasesInItsError(
       String file, String error, String effect) throws IOException {
     String why = "inbox_read_old_error concludes from this error: " + effect;
 
@@ -143,8 +142,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theSqlCheckAndTheHandlerReloadAgreeOnTheTextThatSignalsAMissingMigration()
-      throws IOException {
+  void theMissingMigrationErrorKeepsThePhraseThatHandlerReloadSearchesFor() throws IOException {
     for (String file : List.of("Statement.java", "StatementFit.java", "HandlerReload.java")) {
       assertHasPhrase(
           file, "migrate the database", "HandlerReload looks for it in a finding's remedy");
@@ -200,7 +198,6 @@ class ErrorProtocolTest {
     }
   }
 
-  /** Reads a file without its comment lines, and joins concatenated Java strings. */
   private static String code(Path file) throws IOException {
     return Files.readString(file)
         .replaceAll("(?m)^ *(--|//|/?\\*).*", "")

@@ -17,10 +17,7 @@ class FirstQueryTest extends TwinboxTest {
   private final FirstQuery insert =
       new FirstQuery("INSERT INTO taken VALUES (CAST(? AS int)) RETURNING id");
 
-  /**
-   * Runs eight transactions, because the JDBC driver switches to a server-side prepared statement
-   * on the fifth execution.
-   */
+  /** Runs eight transactions, as the driver switches to a server-side statement on the fifth. */
   @ParameterizedTest
   @ValueSource(strings = {"", "?preferQueryMode=simple", "?autosave=always", "?prepareThreshold=0"})
   void theQueryThatBeginsATransactionIsCommittedOrRolledBackWithIt(String options)

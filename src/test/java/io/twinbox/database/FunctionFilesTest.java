@@ -65,7 +65,7 @@ class FunctionFilesTest {
   }
 
   @Test
-  void aChangedOptionOfAViewNeedsAMigration() throws Exception {
+  void changingOnlyTheOptionsOfAnSqlViewGeneratesAMigration() throws Exception {
     assertThat(migrationAfterReplacing("WITH (security_barrier)", ""))
         .contains("REPLACE VIEW price");
   }
@@ -77,12 +77,12 @@ class FunctionFilesTest {
   }
 
   @Test
-  void aRewordedCommentInsideADefinitionNeedsNoMigration() throws Exception {
+  void rewordingACommentInsideAnSqlDefinitionNeedsNoMigration() throws Exception {
     assertThat(migrationAfterReplacing("An old comment.", "A new\n-- comment.")).isEmpty();
   }
 
   @Test
-  void aCommandLineOptionInAStringIsNotMistakenForAComment() throws Exception {
+  void twoDashesInAnSqlStringAreNotMistakenForAComment() throws Exception {
     assertThat(migrationAfterReplacing("--yes", "--wait")).contains("--wait");
   }
 }

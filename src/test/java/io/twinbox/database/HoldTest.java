@@ -34,7 +34,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aDatabaseClonedToAnotherInstanceIsPutOnHoldOnceAndItsBackupTimeIsRecorded() {
+  void cloningTheDatabaseToAnotherInstanceStopsWorkUntilAnOperatorResumesIt() {
     assertThat(process(true, "").allowsWork()).isTrue();
     Pause old = process(true, "first");
     assertThat(old.allowsWork()).isTrue();
@@ -65,7 +65,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessWithAStaleHeartbeatCannotEndTheHoldAfterAFailover() {
+  void aProcessWithAStaleHeartbeatCannotConfirmThatAFailoverLostNoData() {
     process(true, "");
     UUID cutOff = onlyProcess();
     jdbc.execute("UPDATE twinbox_process SET seen_at = seen_at - interval '1 minute'");
@@ -75,7 +75,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void processingStaysStoppedWhenTheAutomaticStopAfterARestoreTurnsIntoAManualPause() {
+  void workDoesNotResumeBrieflyBetweenTheEndOfARestoreAndAnOperatorsPause() {
     JdbcClient client = spy(JdbcClient.create(jdbc));
     Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
@@ -98,7 +98,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aFailingMessageIsNotRetriedAfterARestoreIfItsEventCouldReturnWithANewId() {
+  void aRestoreStopsRetriesOfAMessageWhoseEventMayBeEmittedAgainWithANewId() {
     String id = "01a2c3fb-a820-7e9e-9ff3-5b283f56b6fe";
     jdbc.execute("INSERT INTO twinbox_restore VALUES (now() - interval '1 hour', now())");
     jdbc.update(
@@ -117,7 +117,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void theBackupTimeIsRecordedAsUnknownIfTheRestoredDatabaseMayAlreadyHaveBeenUsed() {
+  void theBackupTimeIsUnknownIfARestoreIsDetectedOnlyByAMissingHeartbeat() {
     process(true, "");
 
     assertThat(isHeldAfter(UUID.randomUUID(), "lost heartbeat")).isTrue();

@@ -78,7 +78,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aRenamedSubscriptionASecondConsumerAndASecondTopicPassTheCheck() {
+  void theStartupCheckAllowsRenamingASubscriptionAndAddingConsumersOrTopics() {
     check();
     check("subscription.name=renamed", "twinbox.consume.key=attributes.outbox_id ");
     check("subscription.name=orders-stock", "twinbox.consumer=stock");
@@ -87,7 +87,6 @@ class NameCheckTest extends TwinboxTest {
     assertThat(count("twinbox_name WHERE value = 'shop'")).isEqualTo(2);
   }
 
-  /** Runs the startup check for a topic with the source "shop", and stores a watermark. */
   private void produce(String topic, String from) throws IOException {
     topicFile("query.sql", "SELECT * FROM " + from);
     check("topic.name=" + topic, "twinbox.consumer=" + topic, "subscription.name=" + topic);
@@ -130,8 +129,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aNewTopicCannotStartUntilItIsKnownWhichSourceTablesTheExistingTopicReads()
-      throws IOException {
+  void aNewTopicCannotStartUntilExistingTopicsHaveRecordedTheirSourceTables() throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute("TRUNCATE produce_table");
     assertThatThrownBy(() -> produce("refunds", "shop.refunds"))
@@ -144,8 +142,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void theErrorForARenamedTopicSuggestsAStartTimeJustAfterTheNewestRowAlreadyRead()
-      throws IOException {
+  void theErrorForARenamedTopicSuggestsAStartTimeThatSkipsRowsAlreadyRead() throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute(
         """

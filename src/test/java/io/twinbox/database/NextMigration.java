@@ -91,7 +91,6 @@ final class NextMigration {
     return database;
   }
 
-  /** Returns a folder's versioned migrations, oldest first. */
   static List<Path> migrations(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files

@@ -47,7 +47,7 @@ class OwnSessionsTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void behindPgBouncerACommitNeverExecutesAnotherConnectionsPreparedRollback() throws Exception {
+  void aCommitNeverTurnsIntoARollbackWhenPgBouncerSharesASession() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
         Connection committing = ownSessions(pooler.url()).getConnection();
         Connection rollingBack = ownSessions(pooler.url()).getConnection()) {
@@ -70,8 +70,8 @@ class OwnSessionsTest extends TwinboxTest {
                 committing.commit();
               });
 
-      // The commit may fail or succeed, because only PgBouncer 1.21 and later can carry a prepared
-      // statement over to another session. Either way, it must report the truth.
+      // Whether the commit succeeds depends on PgBouncer, which supports prepared statements only
+      // from 1.21. The row must be saved if, and only if, commit() reported success.
       assertThat(effects()).as("what is committed").hasSize(failure == null ? 1 : 0);
       if (failure != null) {
         assertThat(failure).matches(SqlState::isTransient, "uses up no attempt");

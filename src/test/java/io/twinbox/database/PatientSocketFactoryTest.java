@@ -62,8 +62,7 @@ class PatientSocketFactoryTest extends TwinboxTest {
                 relayBothWays(accept(relay), server, vanished);
                 Socket probe = accept(relay);
                 new Thread(() -> relay(probedServer, probe, vanished)).start();
-                // This call blocks until the connection that checks whether the server is alive has
-                // received its response.
+                // Blocks until the client's liveness check of the server is complete.
                 relay(probe, probedServer, vanished);
                 probed.countDown();
               })

@@ -41,7 +41,6 @@ final class PgBouncer implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:" + port + database.getPath();
   }
 
-  /** Restarts PgBouncer in the given pool mode, which closes all connections. */
   void restart(String mode) throws IOException {
     process.destroyForcibly().onExit().join();
     start(mode);

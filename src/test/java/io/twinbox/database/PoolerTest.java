@@ -173,7 +173,6 @@ class PoolerTest extends TwinboxTest {
         .allMatch(pod -> pod.getBean(SessionCheck.class).health().getStatus().equals(status));
   }
 
-  /** Generates load: emits ten events into the outbox, and adds one row to BigQuery. */
   private boolean send() {
     sent.addAll(
         jdbc
@@ -196,7 +195,6 @@ class PoolerTest extends TwinboxTest {
     eventually().until(() -> send() && count("effect") >= effects);
   }
 
-  /** Asserts that, once the work in flight has ended, new events stay in the outbox. */
   private void assertNothingMoves() {
     List<List<Long>> looks = new ArrayList<>(List.of(progress()));
     eventually()

@@ -81,7 +81,7 @@ class RecoveryTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aSnapshotOrStandbyThatLacksAnEventIsPutOnHoldEvenAcrossPodRestarts(boolean isStandby)
+  void switchingToAnOutdatedDatabaseCopyStopsProcessingEvenAfterAPodRestart(boolean isStandby)
       throws IOException {
     copy("copy");
     startServer("primary");

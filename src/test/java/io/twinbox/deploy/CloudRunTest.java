@@ -40,7 +40,7 @@ class CloudRunTest {
   }
 
   @Test
-  void addingKubernetesKeepsEveryTerraformResource() throws IOException {
+  void addingKubernetesToACloudRunProjectRemovesNoTerraformResource() throws IOException {
     run(0, "init DIR --cloud-run --query");
     ShopCopy.edit(project.resolve("deploy/cloud-run.tf"), "null", "\"1\"");
     ShopCopy.edit(project.resolve("deploy/cloud-run.tf"), "emails = []", "emails = [\"a@b.c\"]");

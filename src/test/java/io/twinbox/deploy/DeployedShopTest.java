@@ -54,7 +54,7 @@ class DeployedShopTest {
   }
 
   @Test
-  void theDeployedShopAppliesTwoHundredOrders() throws IOException {
+  void theDeployedExampleShopProcessesAllItsOrders() throws IOException {
     JdbcTemplate admin = deploy(ShopCopy.in(folder));
     admin.execute(Files.readString(SHOP.resolve("place-orders.sql")));
 
@@ -91,7 +91,6 @@ class DeployedShopTest {
             () -> assertThat(admin.queryForList(effect, String.class)).containsExactly("2 119.50"));
   }
 
-  /** Starts the deployment's workloads locally, and returns the database administrator's client. */
   private JdbcTemplate deploy(Path deploy) throws IOException {
     Plan plan = Plan.of(deploy);
     createWhatIsPlanned(plan);
@@ -111,7 +110,7 @@ class DeployedShopTest {
     return admin;
   }
 
-  /** Creates the planned resources locally. As in Cloud SQL, the administrator is no superuser. */
+  /** Imitates the OpenTofu plan locally. As in Cloud SQL, the database admin is no superuser. */
   private void createWhatIsPlanned(Plan plan) {
     JdbcTemplate server = new JdbcTemplate(postgres.dataSource());
     server.execute("CREATE ROLE admin LOGIN CREATEROLE");

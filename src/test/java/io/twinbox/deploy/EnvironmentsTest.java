@@ -104,7 +104,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void checkAndTestPassWithTwoEnvironmentsAndASettingInTheQuery() throws IOException {
+  void theCheckAndTestCommandsSupportAProjectWithTwoEnvironments() throws IOException {
     addStaging();
     run(0, "add stock purchasing --query --project DIR");
     append("topics/stock/topic.properties", START);
@@ -143,7 +143,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void anOverlayThatExtendsProductionWithAnotherGoogleProjectIsReported() throws IOException {
+  void aStagingOverlayThatInheritsProductionsGoogleAccountsIsReported() throws IOException {
     assertThat(findings()).isEmpty();
     Files.createDirectories(project.resolve("overlays/staging"));
     append("overlays/staging/kustomization.yaml", "resources: [../../deploy]\n");
@@ -212,7 +212,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aUrlVariableSharedByTwoConsumersIsAWarningOnlyIfTheyOptIntoNewerRules() throws IOException {
+  void sharingAProviderUrlVariableIsAWarningOnlyForConsumersWithStricterRules() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     assertThat(findings()).isEmpty();
@@ -248,7 +248,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void checkNeverAdvisesAVariableThatTwoServicesWouldShare() throws IOException {
+  void theCheckCommandSuggestsASeparateUrlVariableForEachConsumer() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     run(0, "add-environment staging --project DIR");

@@ -101,7 +101,7 @@ class GrantTest {
   }
 
   @Test
-  void grantGivesPermissionsToACloudRunServiceAndToPodsAddedLater() {
+  void theGrantCommandCoversACloudRunServiceAndPodsAddedLater() {
     project = project.resolve("served");
     run(0, "init DIR --cloud-run --topic=sales --google-project=shop-1");
     assertThat(run(1, CREATE)).contains("lacks these users: sales-migrate@shop-1.iam.");
@@ -156,7 +156,7 @@ class GrantTest {
   }
 
   @Test
-  void aGrantWithoutEffectFailsAlthoughPostgresOnlyWarns() {
+  void theGrantCommandFailsIfPostgresSkipsAGrantWithOnlyAWarning() {
     as(LocalPostgres.USER)
         .execute("CREATE TABLE ledger_orders (); GRANT SELECT ON ledger_orders TO admin");
 
@@ -177,7 +177,7 @@ class GrantTest {
   }
 
   @Test
-  void grantExitsWith3IfTheDatabaseIsUnreachable() {
+  void theGrantCommandExitsWithCode3IfTheDatabaseIsUnreachable() {
     String down = "postgresql://admin:s3cret@127.0.0.1:%d/twinbox".formatted(FreePort.next());
     for (String url : List.of(down, url() + "?user=nobody")) {
       assertThat(run(3, GRANT.replace("URL", url)))

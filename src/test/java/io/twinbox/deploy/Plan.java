@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 /** An OpenTofu plan for the Google project my-project, made with a mocked Google provider. */
 public record Plan(JsonNode plan) {
 
-  /** Adds a test file to the folder and plans it. Skips the test if OpenTofu is not installed. */
   public static Plan of(Path folder) throws IOException {
     assumeTrue(
         Programs.isInstalled("tofu") && System.getenv("TF_CLI_CONFIG_FILE") != null,
@@ -39,7 +38,6 @@ public record Plan(JsonNode plan) {
     return plan.at("/output_changes/" + name + "/after").asText();
   }
 
-  /** Returns one string per planned resource of a type: its attribute values, joined by spaces. */
   public List<String> resources(String type, String... attributes) {
     return plan.get("resource_changes")
         .valueStream()

@@ -124,7 +124,7 @@ class ProvisionTest {
   }
 
   @Test
-  void aPersistentErrorFailsTheScript() throws Exception {
+  void theProvisioningScriptFailsIfAnErrorPersistsDespiteRetries() throws Exception {
     assertThat(provision(3_600)).isEqualTo(1);
     assertThat(output()).endsWith("ERROR: Service account invoices-produce does not exist\n");
   }

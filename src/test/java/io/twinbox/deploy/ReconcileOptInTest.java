@@ -28,7 +28,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void checkWarnsUntilTheReconcileJobHasPermissionsAndAnAccount() throws IOException {
+  void theCheckCommandWarnsIfTheReconcileJobLacksPermissionsOrAServiceAccount() throws IOException {
     Files.writeString(billing.resolve("business-grants.sql"), "");
     ShopCopy.edit(deploy.resolve("main.tf"), "reconcile = true", "reconcile = false");
     assertThat(check())
@@ -49,7 +49,7 @@ class ReconcileOptInTest {
   }
 
   @Test
-  void checkAcceptsAReconcileJobWithoutTotalsQueries() throws IOException {
+  void theCheckCommandAcceptsAReconcileJobThatComparesNoAmounts() throws IOException {
     Files.delete(billing.resolve("charges.totals.expected.sql"));
     Files.delete(billing.resolve("charges.totals.postgres.sql"));
     Files.writeString(billing.resolve("business-grants.sql"), "");
@@ -92,7 +92,6 @@ class ReconcileOptInTest {
     assertThat(check()).singleElement().asString().startsWith("No job here runs reconcile");
   }
 
-  /** Checks the billing consumer's deployment, and returns the warnings followed by the errors. */
   private List<String> check() {
     List<Finding> findings = new ArrayList<>();
     findings.addAll(new TwinboxDev().checkDeployment(billing, findings::add));

@@ -109,7 +109,7 @@ class ReconcileRoleTest {
   }
 
   @Test
-  void theRoleCannotWriteToAnyTable() {
+  void theReconcileDatabaseRoleCannotWriteToAnyTable() {
     assertThat(
             admin.queryForList(
                 """

@@ -16,7 +16,6 @@ import org.yaml.snakeyaml.Yaml;
 /** The Kubernetes manifests that kustomize renders from an overlay. */
 public record Rendered(List<JsonNode> manifests) {
 
-  /** Renders the overlay, or skips the calling test if kubectl is not installed. */
   public static Rendered from(Path overlay) throws IOException {
     assumeTrue(Programs.isInstalled("kubectl"), "kubectl is not installed");
     return parse(Programs.run(overlay, "kubectl", "kustomize"));
@@ -41,7 +40,6 @@ public record Rendered(List<JsonNode> manifests) {
         .orElseThrow(() -> new AssertionError("There is no %s %s".formatted(kind, name)));
   }
 
-  /** The specification of each workload's pods, by the workload's name. */
   public Map<String, JsonNode> pods() {
     Map<String, JsonNode> pods = new LinkedHashMap<>();
     ofKind("Deployment|Job|CronJob")
@@ -65,7 +63,6 @@ public record Rendered(List<JsonNode> manifests) {
     return variables;
   }
 
-  /** Returns the files that the pod mounts as its topic folder, as a map from name to content. */
   Map<String, String> files(JsonNode pod) {
     return configMap(pod.at("/volumes/0/configMap"));
   }

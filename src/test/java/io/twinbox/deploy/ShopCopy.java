@@ -13,7 +13,6 @@ final class ShopCopy {
 
   private ShopCopy() {}
 
-  /** Copies examples/shop into the folder, and returns the path of the copy's deploy folder. */
   static Path in(Path folder) throws IOException {
     for (String part : List.of("k8s", "deploy", "examples/shop")) {
       FileSystemUtils.copyRecursively(Path.of(part), folder.resolve(part));
@@ -21,7 +20,6 @@ final class ShopCopy {
     return folder.resolve("examples/shop/deploy");
   }
 
-  /** Lets the nightly reconcile of orders-billing read BigQuery. */
   static void addReconcileDatasets(Path deploy) throws IOException {
     edit(deploy.resolve("main.tf"), "reconcile = true", "reconcile_datasets = [\"shop\"]");
   }

@@ -118,7 +118,7 @@ class ShopManifestsTest {
   }
 
   @Test
-  void terraformCreatesAndBindsWhatThePodsUseAndNothingElse(@TempDir Path folder)
+  void terraformCreatesExactlyTheResourcesAndPermissionsThatThePodsNeed(@TempDir Path folder)
       throws IOException {
     Path deploy = ShopCopy.in(folder);
     ShopCopy.addReconcileDatasets(deploy);

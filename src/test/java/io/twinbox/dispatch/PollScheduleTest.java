@@ -11,7 +11,6 @@ class PollScheduleTest {
   private final PollSchedule schedule = new PollSchedule(100, 0);
   private long now;
 
-  /** Simulates polls that find no events, and returns the delay after each poll. */
   private List<Long> waits(int claims, long claimTime) {
     List<Long> waits = new ArrayList<>();
     for (int i = 0; i < claims; i++) {

@@ -67,7 +67,7 @@ class DatabaseFailureTest {
   }
 
   @Test
-  void aPasswordWithALineBreakIsExplained() {
+  void aFailedLoginPointsOutALineBreakInThePassword() {
     assertThat(explain(fatal("28P01", "password authentication failed"), "geheim\n"))
         .endsWith(
             "failed. The password contains a line break. Create its secret with `echo -n`, not"

@@ -48,7 +48,6 @@ final class Checker {
     interruptions.add(events.count());
   }
 
-  /** Asserts that only an event's own failures, or killed or frozen pods, made it a dead letter. */
   void checkDeadLetters() {
     jdbc.query(
         "SELECT key FROM inbox_dead",
@@ -72,7 +71,6 @@ final class Checker {
         "" + event.number());
   }
 
-  /** Asserts at the end that each event was charged and applied once, in order, or discarded. */
   void checkEffects() {
     List<Charge> entries =
         jdbc.query(

@@ -1,6 +1,6 @@
 package io.twinbox.faults;
 
-/** A test event. The customer is its ordering key, unless the customer's name ends with a star. */
+/** A test event. Its ordering key is the customer, or empty if the customer ends with "*". */
 record Event(int number, String customer) {
 
   String orderingKey() {

@@ -26,7 +26,6 @@ final class Events {
     topic.accept(IntStream.range(0, count).mapToObj(i -> message(next(customer))).toList());
   }
 
-  /** Publishes an event whose handler or commit fails the given number of times. */
   synchronized void sendPoison(String customer, int failures, boolean atCommit) {
     Event event = next(customer);
     jdbc.execute("CREATE SEQUENCE runs_" + event.number());

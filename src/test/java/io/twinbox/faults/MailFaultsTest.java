@@ -62,7 +62,6 @@ class MailFaultsTest extends Faults {
         jdbc.queryForList(
             "SELECT count(*), min(left(error, 70)) AS error FROM twinbox_failure GROUP BY group_id"));
 
-    // The operator looks up each dead letter at the mail service, and settles its call.
     await(
         () -> {
           operator.settle();
@@ -71,7 +70,6 @@ class MailFaultsTest extends Faults {
     checker.checkEffects();
   }
 
-  /** Injects each fault while mails are being sent. Most faults overlap with another fault. */
   private void endure() {
     Deque<Fault> active = new ArrayDeque<>();
     for (Kind kind : KINDS) {
@@ -99,7 +97,6 @@ class MailFaultsTest extends Faults {
     awaitPods();
   }
 
-  /** Simulates an operator who replays all dead letters without checking the mail service. */
   private Fault replays() {
     Runnable replay =
         () -> jdbc.execute("SELECT inbox_replay(array_agg(id), 'test') FROM inbox_dead");

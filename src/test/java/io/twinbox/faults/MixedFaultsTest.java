@@ -35,7 +35,7 @@ class MixedFaultsTest extends Faults {
     begin(0, 1);
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     Collections.shuffle(kinds, random);
-    // Only one process can be frozen, so it must not be killed before the FREEZE fault has run.
+    // Run KILL after FREEZE, because it could kill the only process that can be frozen.
     kinds.remove(Kind.KILL);
     kinds.add(Math.max(kinds.indexOf(Kind.FREEZE) + 1, kinds.size() - 3), Kind.KILL);
     judge(0, () -> endure(kinds, 500));
@@ -78,7 +78,6 @@ class MixedFaultsTest extends Faults {
         seed, faults, events.count(), count("inbox_message"), history.get(history.size() - 1));
   }
 
-  /** Starts the faults one after another, and ends them in random order. */
   private void endure(List<Kind> kinds, int maxMillis) {
     for (Kind kind : kinds) {
       while (active.size() > random.nextInt(MAX_AT_ONCE) && random.nextInt(3) > 0
@@ -126,7 +125,6 @@ class MixedFaultsTest extends Faults {
     note("ends: " + fault.name());
   }
 
-  /** Publishes one event for the busiest customer, and one for the next customer in rotation. */
   private boolean send() {
     if (!quiet) {
       events.send(CUSTOMERS.get(0), 1);
@@ -153,7 +151,6 @@ class MixedFaultsTest extends Faults {
         });
   }
 
-  /** Returns the events per second at which a backlog of stored or Pub/Sub messages drains. */
   private double rate(boolean stored) {
     List<String> customers = CUSTOMERS.subList(0, 8);
     if (stored) {
@@ -168,7 +165,6 @@ class MixedFaultsTest extends Faults {
     return 600e9 / (System.nanoTime() - began);
   }
 
-  /** Waits for a condition, while keeping the active faults going and checking the dead letters. */
   private void await(String what, Callable<Boolean> condition) {
     try {
       eventually()

@@ -12,7 +12,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** A simulated operator who repairs stored messages as the docs say, while the pods are running. */
 record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker checker) {
 
-  /** Settles the calls whose outcome is unknown, and replays all other dead letters. */
   void replay() {
     checker.checkDeadLetters();
     settle();
@@ -38,16 +37,12 @@ record Operator(JdbcTemplate jdbc, Events events, Provider provider, Checker che
     }
   }
 
-  /**
-   * Simulates waiting ten minutes. For that long, Twinbox assumes that a killed pod's call to the
-   * provider may still be running.
-   */
+  /** Skips the ten minutes for which a killed pod's call is assumed to be still running. */
   void letTenMinutesPass() {
     jdbc.update(
         "UPDATE transactional_inbox_call SET running = '{}' WHERE running <> '{}' AND now() - interval '15 s' > ALL (running)");
   }
 
-  /** Discards a random stored message that is dead, being retried or due. */
   void discard(Random random) {
     List<Map<String, Object>> stored =
         jdbc.queryForList(

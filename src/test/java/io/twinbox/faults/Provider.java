@@ -58,12 +58,10 @@ final class Provider implements AutoCloseable {
     server.answerAfter(this::delay);
   }
 
-  /** Makes the provider ignore idempotency keys, as most mail services do. */
   synchronized void ignoreKeys() {
     ignoresKeys = true;
   }
 
-  /** Fails a share of the requests for the affected events, until the returned action is run. */
   synchronized Runnable fail(Trouble trouble, Predicate<Event> affected, double share) {
     Rule rule = new Rule(trouble, affected, share);
     rules.add(rule);

@@ -18,7 +18,6 @@ class SqlTextTest {
 
   private final Random random = new Random(22);
 
-  /** A piece of SQL in three forms: as written, without literals or comments, without comments. */
   private record Part(String text, String code, String uncommented) {
 
     static Part code(String text) {
@@ -43,7 +42,6 @@ class SqlTextTest {
     }
   }
 
-  /** Returns a random string of characters that are special in SQL, except the given ones. */
   private String tricky(String without) {
     return random
         .ints(random.nextInt(8), 0, TRICKY.length())

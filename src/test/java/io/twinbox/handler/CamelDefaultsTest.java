@@ -89,7 +89,7 @@ class CamelDefaultsTest {
   }
 
   @Test
-  void aFailedEnrichFailsTheHandlerDespiteAggregateOnException() throws Exception {
+  void aFailedEnrichStepFailsTheHandlerEvenWithTheOptionAggregateOnException() throws Exception {
     Exchange exchange =
         run(
             "- enrich: {%s, aggregateOnException: true, constant: 'direct:fail'}"

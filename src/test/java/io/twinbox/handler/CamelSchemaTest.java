@@ -64,12 +64,12 @@ class CamelSchemaTest {
   }
 
   @Test
-  void theSchemaRejectsANumberAsAConstant() {
+  void camelsYamlSchemaRejectsANumberInAConstantExpression() {
     assertThat(faults("", inRoute(load("- setBody: {constant: 1}")))).isNotEmpty();
   }
 
   @Test
-  void ourRoutesExamplesAndTemplatesAreValid() throws IOException {
+  void allShippedRouteFilesMatchCamelsYamlSchema() throws IOException {
     assertThat(files(".camel.yaml"))
         .hasSizeGreaterThan(15)
         .flatMap(file -> faults(file, load(TopicFile.read(file))))

@@ -83,7 +83,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void aRouteInAnotherFileMustFollowTheRulesOfTheHandlerOrCallThatUsesIt() throws Exception {
+  void theRestrictionsOnHandlersAndCallsAlsoApplyToRoutesThatTheyInvoke() throws Exception {
     file("handle", "to: 'direct:store'");
     file("call", "to: 'direct:send'");
     file("store", INSERT.formatted("a"));
@@ -142,7 +142,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void ifARouteIsMissingErrorsInTheFilesThatMightDefineItAreReportedToo() throws Exception {
+  void aMissingRouteIsReportedTogetherWithTheRouteFilesThatFailedToLoad() throws Exception {
     file("handle", "to: 'direct:store'");
     file("store", "tto: a");
     topicFile("templated.camel.yaml", "- templatedRoute: {routeTemplateRef: store}");
@@ -196,7 +196,7 @@ class FurtherRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void routesGetReadableDefaultIdsUnlessThatCouldChangeAnIdempotencyKey() throws Exception {
+  void unnamedRoutesGetReadableIdsUnlessAnIdempotencyKeyUsesTheRouteId() throws Exception {
     String post = "'sql:file:{{twinbox.topic-dir}}/post.sql'";
     file("handle", "to: %s, to: 'direct:apply'".formatted(post));
     file(

@@ -86,7 +86,6 @@ class JarsTest extends TwinboxTest {
     return TopicTests.run(topicDir, dataSource(createDatabase()), Map.of()).get(0).mistakes();
   }
 
-  /** Lets the consumer process the payloads, and returns the items in the table stock. */
   private List<String> consume(String... payloads) {
     jdbc.execute(STOCK);
     createTopicAndSubscription();
@@ -193,7 +192,7 @@ class JarsTest extends TwinboxTest {
   }
 
   @Test
-  void checkNamesMissingJarsMissingClassesAndJarsForAnotherCamelVersion() throws Exception {
+  void theCheckCommandReportsMissingJarsMissingClassesAndCamelVersionMismatches() throws Exception {
     handle(
         "unmarshal: {gzipDeflater: {}}, setBody: {jsonpath: $.a}, to: 'mustache:a', bean: {beanType: com.example.Gone}");
     assertThat(check())

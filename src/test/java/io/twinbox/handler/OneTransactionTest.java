@@ -253,7 +253,6 @@ class OneTransactionTest extends TwinboxTest {
         .isEmpty();
   }
 
-  /** Applies a new message, and returns the error, or null if the message was applied. */
   private String apply() {
     Exchange exchange =
         twinbox

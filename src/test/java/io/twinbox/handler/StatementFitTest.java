@@ -80,8 +80,7 @@ ALTER POLICY own ON identified USING (id = tenant())
   }
 
   @Test
-  void statementsThatCanOnlyBeVerifiedAtRuntimePassTheCheckWithoutBeingExecuted()
-      throws SQLException {
+  void theCheckAcceptsSqlThatItCannotVerifyAndDoesNotExecuteIt() throws SQLException {
     assertThat(
             misfits(
                 "INSERT INTO payout VALUES (:#id, :#total)",

@@ -165,7 +165,7 @@ class BillingExampleTest {
   @ParameterizedTest
   @EnumSource(names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("slow")
-  void selectedMistakesAreDetectedByTheCommandThatTheReadmeNames(BillingMistake mistake)
+  void aSampleOfTheMistakesListedInTheReadmeIsDetectedAsDocumented(BillingMistake mistake)
       throws IOException {
     assertRowInReadme(mistake);
   }

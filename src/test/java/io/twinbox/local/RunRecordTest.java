@@ -70,12 +70,9 @@ class RunRecordTest {
     }
   }
 
-  /**
-   * In version 0.5.0, a command could connect to a running {@code twinbox run} from any folder.
-   * This must keep working.
-   */
+  /** Version 0.5.0 found {@code twinbox run} from any folder, and that must keep working. */
   @Test
-  void aCommandOutsideAnyProjectUsesTheOnlyActiveRun() throws IOException {
+  void aCommandOutsideAnyProjectConnectsToTheLocalInstanceIfOnlyOneIsRunning() throws IOException {
     Files.createDirectories(home.resolve("scripts"));
     start("a", "a", 1);
     assertThat(port("scripts")).isOne();
@@ -111,7 +108,7 @@ class RunRecordTest {
   }
 
   @Test
-  void theRecordOfAnEndedRunIsIgnored() {
+  void aLocalRunThatHasEndedNoLongerCountsAsRunning() {
     RunRecord first = start("a", "a", 1);
     RunRecord second = start("a", "a", 2);
     first.close();

@@ -26,7 +26,7 @@ class ShopTest {
 
   @Test
   @Tag("slow")
-  void twoHundredOrdersEndWithStockChargesAndRefundsEqualToTheCent() throws IOException {
+  void theExampleShopsStockChargesAndRefundsMatchItsOrders() throws IOException {
     StringWriter out = new StringWriter();
     Map<String, String> settings =
         Map.of(

@@ -101,11 +101,7 @@ class ThirdConsumerTest {
     assertThat(command("reconcile", "--from=2020-01-01T00:00:00Z", "--final")).contains("applied");
   }
 
-  /**
-   * Places a new order and cancels an old one. The cancellation checks the order of events: it
-   * becomes a dead letter if the new consumer applies it before the event that placed the old
-   * order.
-   */
+  /** Places an order and cancels an old one, which fails if events are applied out of order. */
   private void order(JdbcTemplate shop) {
     int n = later.incrementAndGet();
     shop.queryForList(

@@ -209,7 +209,6 @@ class ConsoleInBrowserTest extends TwinboxTest {
     press("Close");
   }
 
-  /** Presses Enter on the link or button whose label starts with the text. */
   private void press(String text) {
     find(By.xpath("//*[self::a or self::button][starts-with(., '%s')]".formatted(text)))
         .sendKeys(Keys.ENTER);
@@ -244,8 +243,8 @@ class ConsoleInBrowserTest extends TwinboxTest {
             .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
       }
     }
-    // Do not expect the step of the route produce-ticks. This test sets twinbox.produce.interval,
-    // so the route produce-schedule runs instead.
+    // The console does not show the route produce-ticks. This test sets twinbox.produce.interval,
+    // so Twinbox runs the route produce-schedule instead.
     steps.remove("(ID: produce-ticks-poll)");
     assertThat(steps).contains("(ID: dead-letter-call)");
     return steps;

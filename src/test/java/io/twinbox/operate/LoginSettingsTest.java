@@ -49,7 +49,8 @@ class LoginSettingsTest {
         ACME + " provider.acme.issuer-uri=127.0.0.1 | @example.com | PROVIDER_ACME_ISSUER_URI",
         ACME + " registration.acme.provider=github | @example.com | no OpenID Connect issuer"
       })
-  void incompleteSettingsSayWhatToSet(String client, String operators, String advice) {
+  void theErrorForIncompleteLoginSettingsNamesTheMissingSetting(
+      String client, String operators, String advice) {
     assertThatThrownBy(() -> login(true, client, operators))
         .isInstanceOf(StartupException.class)
         .hasMessageContaining(advice)

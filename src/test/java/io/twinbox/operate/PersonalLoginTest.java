@@ -118,7 +118,7 @@ class PersonalLoginTest extends TwinboxTest {
   }
 
   @Test
-  void whileTheIssuerIsUnavailableEventsAreAppliedAndTheLoginSaysWhyItFails() {
+  void theLoginExplainsItsFailureIfTheIdentityProviderIsUnavailable() {
     assertThat(loginWithoutIssuer.statusCode()).isEqualTo(503);
     assertThat(loginWithoutIssuer.body()).contains("issuer may be unavailable");
     assertThat(twinbox.output()).containsPattern("`acme` cannot begin.*" + issuer.url());
@@ -347,7 +347,7 @@ class PersonalLoginTest extends TwinboxTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void strangersWhoBeginLoginsCannotUseUpTheMemory() {
+  void unfinishedLoginsAreLimitedSoThatTheyCannotExhaustMemory() {
     Browser mia = loggedIn(OPERATOR);
     Browser stranger = new Browser();
     assertThat(stranger.get("/login").headers().allValues("Set-Cookie"))

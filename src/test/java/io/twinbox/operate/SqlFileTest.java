@@ -45,13 +45,13 @@ class SqlFileTest {
   }
 
   @Test
-  void anOptionalParameterMayHaveNoDefault() throws IOException {
+  void anOptionalParameterNeedsNoDefaultValue() throws IOException {
     assertThat(read("-- @error_like=  Only these\nSELECT 1").fields())
         .containsExactly(new Field("error_like", "", "Only these"));
   }
 
   @Test
-  void aDefaultMayHaveQuotesOrBeNull() throws IOException {
+  void aParameterDefaultInAnSqlHeaderMayBeQuotedOrNull() throws IOException {
     assertThat(
             read("-- @a='1 day'  A\n-- @b = \"x y\" B\n-- @c=NULL  C\n---- @d =  D\nSELECT 1")
                 .fields())

@@ -21,7 +21,7 @@ class StructuredLogTest {
 
   /** Cloud Logging makes an entry of each line, so an error must be one line with a severity. */
   @Test
-  void anErrorInKubernetesIsOneEntryWithItsSeverityAndStackTrace() throws Exception {
+  void inKubernetesAnErrorIsLoggedAsOneEntryWithItsSeverityAndStackTrace() throws Exception {
     StandardEnvironment environment = new StandardEnvironment();
     environment
         .getPropertySources()

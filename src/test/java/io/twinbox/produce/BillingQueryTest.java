@@ -69,7 +69,7 @@ class BillingQueryTest extends ProduceFixture {
   }
 
   @Test
-  void theTotalsOfAnyTimeRangeEqualItsInvoices() throws Exception {
+  void theTotalsQueryMatchesTheSumOfTheInvoicesForAnyTimeRange() throws Exception {
     for (int i = 0; i < 15; i++) {
       Instant since = START.plus(Duration.ofHours(12L * random.nextInt(150)));
       Instant until = since.plus(Duration.ofHours(12L * random.nextInt(150)));

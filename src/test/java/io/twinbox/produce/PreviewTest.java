@@ -257,7 +257,7 @@ ORDER BY currency
 
   @Test
   @Tag("slow")
-  void aBackfillIgnoresTheEventLimitIfTheProjectHasNotOptedIntoNewerRules() {
+  void maxEventsDoesNotLimitABackfillUnlessTheProjectOptsIn() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     twinbox("produce-allow --events=2 --reason=test --yes");

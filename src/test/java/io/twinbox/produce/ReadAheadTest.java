@@ -30,7 +30,6 @@ class ReadAheadTest {
     threads.shutdownNow();
   }
 
-  /** Returns a page of rows, which ends after 10 MB like a response from BigQuery. */
   private static Page rows(long index, long count, long total, LongToIntFunction size) {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;
@@ -72,7 +71,6 @@ class ReadAheadTest {
   @Test
   void severalPagesAreFetchedAtOnceAndReturnedInOrder() {
     CyclicBarrier together = new CyclicBarrier(ReadAhead.PAGES);
-    // The first response has ten rows, and each later page two.
     int total = 10 + 2 * ReadAhead.PAGES;
     ReadAhead.Source source =
         (index, count) -> {

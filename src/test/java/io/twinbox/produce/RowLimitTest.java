@@ -91,7 +91,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aRunSucceedsIfItsRowCountEqualsASubquerysLimitOnlyByCoincidence() {
+  void aLimitInAnUnrelatedSubqueryIsNotMistakenForATruncatedResult() {
     rows(3);
     limit(
         "%s AND 'a' IN (SELECT list FROM UNNEST(['a', 'b', 'c', 'd']) AS list ORDER BY list LIMIT 3)");
@@ -124,7 +124,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aLimitedQueryThatIsOrderedByItsWatermarkContinuesInTheNextRun() {
+  void rowsCutOffByALimitAreReadInTheNextRunIfTheQueryIsSortedByTime() {
     set("twinbox.produce.lookback", "2s");
     rows(15);
     limit("%s ORDER BY updated_at, event_key LIMIT 10");
@@ -135,7 +135,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aRunFailsIfItsLimitClauseLetsThroughOnlyRowsThatWereAlreadyRead() {
+  void aRunFailsIfTheQuerysLimitKeepsItFromReachingNewRows() {
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");
     run();
@@ -143,7 +143,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aBackfillTruncatedByALimitClauseFailsEvenIfItsRowsAreSortedByTime() {
+  void aBackfillFailsIfTheQuerysLimitCutsOffRows() {
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");

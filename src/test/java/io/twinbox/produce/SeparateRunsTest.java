@@ -115,7 +115,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void topicsThatAlreadyRanInAnOlderVersionMayShareAQueryAndASource() {
+  void twoTopicsMayKeepSharingAQueryIfTheyDidSoBeforeTheUpgrade() {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute(
@@ -147,7 +147,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerCanSwitchTopicsOnceTheEventsThatItWouldApplyTwiceAreErased() {
+  void aConsumerCanSwitchTopicsAfterDuplicateEventsAreErased() {
     String key = "payload.id,attributes.outbox_id";
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', ?)",
@@ -172,7 +172,7 @@ class SeparateRunsTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void aRunNeedsThePermissionForTemporaryTablesOnlyIfItExceedsTheEventLimit(CapturedOutput log)
+  void produceWorksWithoutPermissionForTemporaryTablesWhileWithinItsEventLimit(CapturedOutput log)
       throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));

@@ -42,7 +42,7 @@ class ClosingStreamsTest {
   }
 
   @Test
-  void streamsThatKeepClosingAreAFailureUntilOneStaysOpen() {
+  void pubSubStreamsThatKeepClosingAreReportedAsAFailureUntilOneStaysOpen() {
     close(100, 10);
     assertThat(streams.failure()).hasMessage("UNAVAILABLE");
 

@@ -70,7 +70,7 @@ class SendWebhooksTest extends TwinboxTest {
   }
 
   @Test
-  void theConsumerPassesCheckAndItsTableAcceptsOnlyPlainHttpsUrls() throws Exception {
+  void theWebhookExampleIsValidAndAcceptsOnlyPlainHttpsUrls() throws Exception {
     topicFile("call.camel.yaml", CALL);
     List<Finding> warnings = new ArrayList<>();
     assertThat(FolderCheck.check(topicDir, jdbc.getDataSource(), warnings::add)).isEmpty();
@@ -84,7 +84,7 @@ class SendWebhooksTest extends TwinboxTest {
   }
 
   @Test
-  void eachPartnerGetsASignedWebhookAndAFailureNamesOnlyTheHost(CapturedOutput log)
+  void webhooksAreSignedAndTheirErrorsDoNotRevealSecretsInTheUrl(CapturedOutput log)
       throws IOException {
     startWith(CALL);
     emitFor("P-1", healthy.url() + "/in?token=hush%2F1");
@@ -123,7 +123,7 @@ class SendWebhooksTest extends TwinboxTest {
   }
 
   @Test
-  void aUrlFromTheTableGoesThroughTheProxy() throws IOException {
+  void aWebhookToAnUntrustedUrlIsSentThroughTheProxy() throws IOException {
     String lastStep =
         block("URLs that you do not trust", "yaml")
             .replace("proxy.example.com", "127.0.0.1")

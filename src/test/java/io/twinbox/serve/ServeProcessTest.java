@@ -73,7 +73,6 @@ class ServeProcessTest {
     process.exitCode();
   }
 
-  /** Injects the fault while there is a backlog and calls are waiting for their responses. */
   private void underLoad(Runnable fault) {
     int requests = services.provider.requests().size();
     services.provider.hold();

@@ -122,7 +122,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void aRouteThatReadsAGlobalEnvironmentVariableIsRejectedIfItsConsumerOverridesIt()
+  void aRouteIsRejectedIfItReadsASharedEnvironmentVariableInsteadOfItsConsumersOwn()
       throws IOException {
     project.write(
         "stock/mail/call.camel.yaml",
@@ -159,7 +159,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void theCommandNamesEveryFolderWithAMistake() throws IOException {
+  void theServeCommandReportsEveryMisconfiguredFolder() throws IOException {
     Files.delete(project.path("orders/warehouse/handle.camel.yaml"));
     project.set("stock/mail", "twinbox.consume.concurrency=0");
     StringWriter errors = new StringWriter();
@@ -177,7 +177,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void workExcludedOnTheCommandLineIsNotTakenOverByAnotherTopicOrConsumer() {
+  void theWithoutOptionTurnsOffTheNamedRouteSetsAndFolders() {
     assertThat(
             without(
                 "produce",

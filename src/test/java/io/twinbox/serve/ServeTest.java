@@ -102,7 +102,7 @@ class ServeTest {
   }
 
   @Test
-  void aMistakeInTheLastFolderStopsTheStartBeforeAnyWork() throws Exception {
+  void anInvalidRouteInOneFolderAbortsStartupBeforeAnyEventIsProcessed() throws Exception {
     project.write("stock/mail/handle.camel.yaml", "- from: [");
     services.order(1, 1);
     services.pubSub.addBacklog(
@@ -118,7 +118,8 @@ class ServeTest {
   }
 
   @Test
-  void whileOneConsumersTableIsMissingOtherConsumersWorkAndTheProcessIsNotReady() throws Exception {
+  void oneConsumersMissingTableFailsTheReadinessProbeButDoesNotStopOtherConsumers()
+      throws Exception {
     project.write("stock/mail/apply.sql", "INSERT INTO sent VALUES (1)");
     services.order(1, 1);
     start();

@@ -17,7 +17,6 @@ final class Broker {
 
   private static final Duration RETENTION = Duration.ofDays(7);
 
-  /** The numbers of all orders whose event has been published at least once. */
   final Set<Integer> published = new HashSet<>();
 
   boolean rejectsNext;
@@ -43,7 +42,6 @@ final class Broker {
     return backlogs.getOrDefault(consumer, new ArrayList<>());
   }
 
-  /** Publishes a batch of events, and returns the outcome as parameters for dispatch/settle.sql. */
   Map<String, Object> publish(List<?> events, List<Pod> consumers) {
     List<Long> accepted = new ArrayList<>();
     List<String> ids = new ArrayList<>();
@@ -77,7 +75,6 @@ final class Broker {
         "errors", refused.stream().map(seq -> "Rejected").toArray(String[]::new));
   }
 
-  /** Returns the messages that Pub/Sub may deliver next. */
   List<PubsubMessage> deliverable(Pod consumer) {
     Set<String> keys = new HashSet<>();
     return backlog(consumer).stream()

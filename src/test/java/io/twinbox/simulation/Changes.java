@@ -32,10 +32,7 @@ final class Changes {
   final List<Integer> erased = new ArrayList<>();
   final List<Pod> pausedForDiscards = new ArrayList<>();
 
-  /**
-   * The inbox-history command that must be repeated after a restore. It is null if that command has
-   * not run since the backup.
-   */
+  /** The {@code inbox-history} command to repeat after a restore, or null if there is none. */
   String history;
 
   private Instant historyAt;
@@ -120,9 +117,8 @@ final class Changes {
   }
 
   /**
-   * Repeats the cancellations and erasures that a database restore has undone. Discards cannot be
-   * repeated yet, because their messages have to be recovered first. Their consumers are paused, so
-   * that they do not apply those messages in the meantime.
+   * Repeats the cancellations and erasures that a database restore has undone. A message cannot be
+   * discarded again until it has been recovered, so pause its consumer, which might apply it first.
    */
   void repeatDuringHold() {
     cancelledSinceBackup.forEach(
@@ -203,18 +199,15 @@ final class Changes {
         "outbox-republish --since=" + World.START + COMMIT);
   }
 
-  /**
-   * Changes the setting twinbox.source, while the query stays the same. As the docs require,
-   * produce first runs one last time under the old name.
-   */
+  /** Renames twinbox.source after a last run of {@code produce}, as the docs require. */
   void renameSource() {
     if (!world.produce()) {
       return;
     }
     world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
     for (Order order : world.model.orders) {
-      // After the source is renamed, produce does not read rows that are dated before the rename
-      // (docs/add-a-topic.md). So do not expect orders that it has not emitted yet.
+      // Do not expect the BigQuery orders that are not in the outbox yet. After a source is
+      // renamed, `produce` skips rows from before the rename (docs/add-a-topic.md).
       if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
         machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
       }
@@ -247,10 +240,6 @@ final class Changes {
     }
   }
 
-  /**
-   * Adds the billing consumer, and gives it the topic's past events. Depending on {@code choice},
-   * it takes over from an older billing system that has already charged the past orders.
-   */
   void addBilling(int choice) {
     Pod billing = machines.billing;
     if (world.broker.isSubscribed(billing)) {
@@ -268,7 +257,7 @@ final class Changes {
       world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
     } else {
       history += " --calls-from=" + world.now();
-      // The old system has charged all orders so far, except those that are scheduled for later.
+      // Assume that the system which this consumer replaces has charged every order due so far.
       world.model.orders.stream()
           .map(Order::number)
           .filter(
@@ -279,8 +268,8 @@ final class Changes {
       world.earliestRow = world.now();
     }
     if (runHistory().exitCode() != 0) {
-      // inbox-history fails if the topic's source has been renamed. Wait until no more late rows
-      // can arrive for the old name, and then run the command that the error suggests.
+      // `inbox-history` fails after a source is renamed, because the old source may still get late
+      // rows. Wait until it cannot, and then run the command that the error suggests.
       world.pass(Duration.ofHours(2));
       billing.heartbeat();
       runHistory()
@@ -295,10 +284,6 @@ final class Changes {
     operator.run(billing, "resume" + COMMIT);
   }
 
-  /**
-   * Runs the command inbox-history. After a database restore, the command may ask when it was first
-   * run. In that case, runs it again with that time as --waive-until.
-   */
   Result runHistory() {
     Result result = operator.run(machines.billing, history);
     return result.err().contains("--waive-until")

@@ -35,7 +35,6 @@ final class Database {
   private final Deque<Session> idleOfPods = new ConcurrentLinkedDeque<>();
   private final Deque<Session> idleOfCommands = new ConcurrentLinkedDeque<>();
 
-  /** Creates a database as a copy of the template from {@link #createTemplate}. */
   Database(LocalPostgres server, String name) {
     url = server.url(name);
     this.name = name;
@@ -83,16 +82,13 @@ final class Database {
     jdbc.execute("CALL simulation.back_up('latest')");
   }
 
-  /**
-   * Restores the latest backup. If {@code isCopy} is true, Twinbox sees a new database that was
-   * loaded from a dump, instead of the same database in an earlier state.
-   */
+  /** Restores the latest backup, as if into a new database if {@code isCopy} is true. */
   void restore(boolean isCopy) {
     jdbc.execute("CALL simulation.restore('latest')");
     jdbc.update("UPDATE twinbox_database SET tables = 'of the old database' WHERE ?", isCopy);
   }
 
-  /** Returns a connection for a pod, or for an operator's command if {@code wire} is null. */
+  /** Opens a simulated pod's connection. Operator commands pass null for {@code wire}. */
   Connection connect(Wire wire) throws SQLException {
     Deque<Session> idle = wire == null ? idleOfCommands : idleOfPods;
     Session session = idle.poll();

@@ -25,10 +25,7 @@ final class Exports {
     MIXED
   }
 
-  /**
-   * What is wrong with the CSV file that the operator first gives to call-settle, or null if
-   * nothing is.
-   */
+  /** The flaw in the first CSV file that the operator gives to {@code call-settle}, or null. */
   Flaw flaw;
 
   private final World world;

@@ -144,11 +144,7 @@ final class Failures {
     }
   }
 
-  /**
-   * Tells Twinbox which calls were already made before a database restore. Charges are first looked
-   * up at the provider by idempotency key. Mails have no such key, so they are looked up by order
-   * number, as are any charges that are still unsettled.
-   */
+  /** Tells Twinbox which charges and mails were already made before a database restore. */
   private void settleDoubts(Pod consumer, Map<String, Integer> calls, MatchResult advice) {
     Instant since = Instant.parse(advice.group(1));
     List<String> byKey =
@@ -185,9 +181,8 @@ final class Failures {
   }
 
   /**
-   * Returns whether the operator believes that the external service has done nothing for this
-   * order. An order causes two mails. If Twinbox knows that the first was sent, the operator
-   * overlooks it, which tests that Twinbox itself avoids sending it again.
+   * Returns whether the simulated operator thinks that no call was made for the order. The operator
+   * deliberately overlooks a mail that Twinbox knows was sent, to test that it is not sent again.
    */
   private boolean seemsNeverMade(Pod consumer, int order) {
     boolean isConfirmed =

@@ -16,7 +16,7 @@ enum Kind {
   EVENT(Use.ORDER, 4),
   EVENT_WITHOUT_KEY(Use.ORDER, 4),
   SCHEDULED_EVENT(Use.ORDER, 4),
-  /** From now on, the ledger's handler schedules its receipt events instead of emitting them. */
+  /** From this step on, the consumer "ledger" schedules its follow-up events for a later time. */
   DELAY_RECEIPTS(Use.ONCE, 1),
 
   PRODUCE(Use.ALWAYS, 1),
@@ -41,7 +41,7 @@ enum Kind {
   BREAK_HANDLER(Use.SOMETIMES, 2),
   FIX_HANDLERS(Use.SOMETIMES, 1),
   EDIT_CALL(Use.SOMETIMES, 1),
-  /** Billing is deployed with another provider URL, another account, or a new API key. */
+  /** Redeploys the consumer "billing" with another provider URL, account or API key. */
   CHANGE_SETTING(Use.SOMETIMES, 1),
   /**
    * The payment provider responds to a charge with 502. The team then deploys a changed call route
@@ -52,20 +52,17 @@ enum Kind {
   SETTLE_FAILURES(Use.SOMETIMES, 3),
   /** The operator replays all dead letters, as the runbook advises after fixing a handler. */
   REPLAY_ALL(Use.SOMETIMES, 2),
-  /** An order's charge is refused, and the operator picks one of the offered repairs at once. */
+  /** The payment provider refuses a charge, and the operator runs a suggested repair at once. */
   REFUSED_ORDER(Use.ORDER, 4),
   /**
    * From now on, the operator is hasty after a restore, and tries every way to replay messages
    * before checking whether their calls were already made.
    */
   HASTE(Use.ALWAYS, 2),
-  /**
-   * From now on, the first CSV file that the operator gives to call-settle is flawed. It is empty,
-   * is truncated, or includes unrelated requests.
-   */
+  /** Makes the first CSV file for {@code call-settle} empty, truncated or partly unrelated. */
   BAD_EXPORT(Use.SOMETIMES, 2),
   RECONCILE(Use.SOMETIMES, 1),
-  /** The operator postpones the next repairs, which RUN_OLD_REPAIR may run later. */
+  /** The operator saves the next repair commands for the step RUN_OLD_REPAIR to run later. */
   PUT_OFF(Use.SOMETIMES, 2),
   /** The operator runs a postponed repair, or repeats an earlier repair. */
   RUN_OLD_REPAIR(Use.SOMETIMES, 3),
@@ -77,9 +74,9 @@ enum Kind {
   ERASE(Use.SOMETIMES, 1),
   REPUBLISH(Use.SOMETIMES, 1),
   RENAME_SOURCE(Use.ONCE, 1),
-  /** The consumer billing is added during the simulation, and gets the topic's past events. */
+  /** Adds the consumer "billing" to the running simulation, with the topic's past events. */
   ADD_BILLING(Use.ONCE, 1),
-  /** The consumer ledger is added during the simulation, without the topic's past events. */
+  /** Adds the consumer named "ledger", which does not receive the topic's past events. */
   ADD_LEDGER(Use.ONCE, 1),
   BACK_UP(Use.PAIRED, 0),
   RESTORE(Use.PAIRED, 0),
@@ -97,10 +94,7 @@ enum Kind {
   final Use use;
   final int weight;
 
-  /**
-   * How the simulation's log describes this step. It is null unless the step is a failed request or
-   * a crash.
-   */
+  /** The log text for a simulated crash or failed request. It is null for other kinds of steps. */
   final String words;
 
   Kind(Use use, int weight) {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.springframework.util.FileSystemUtils;
 
-/** The infrastructure that all seeds share: PostgreSQL, BigQuery, an HTTP server and the pods. */
+/** What all simulation runs share: PostgreSQL, BigQuery, an HTTP server and the pods. */
 final class Machines implements AutoCloseable {
 
   private static final Path TOPICS = Path.of("src/test/resources/simulation/topics");
@@ -28,10 +28,8 @@ final class Machines implements AutoCloseable {
   final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
   final Database outbox;
 
-  /** The settings of every process and command. */
   final Map<String, Object> environment = new HashMap<>();
 
-  /** The pod that runs produce and dispatch for the topic orders. */
   final Pod orders;
 
   final Pod ledger;
@@ -98,7 +96,7 @@ final class Machines implements AutoCloseable {
     return new Pod(dir.getFileName().toString(), dir, database, settings);
   }
 
-  /** Stops the pods, and resets the data and settings that the previous seed has changed. */
+  /** Stops the pods, and resets the data and settings that the previous simulation has changed. */
   void reset(boolean twoDatabases) {
     pods.forEach(Pod::stop);
     inbox = twoDatabases ? second : outbox;
@@ -120,7 +118,6 @@ final class Machines implements AutoCloseable {
     return hasTwoDatabases() ? List.of(outbox, inbox) : List.of(outbox);
   }
 
-  /** Returns the --database option that selects a database, or "" if there is only one. */
   String option(Database database) {
     return !hasTwoDatabases()
         ? ""
@@ -131,7 +128,6 @@ final class Machines implements AutoCloseable {
     return inbox != outbox;
   }
 
-  /** Changes a setting of the topic orders, both in its pod and in its topic.properties. */
   void configureTopic(String setting, Object value) {
     orders.settings.put(setting, value.toString());
     edit(
@@ -139,7 +135,6 @@ final class Machines implements AutoCloseable {
         text -> text.replaceAll("(?m)^" + setting + "=.*\n", "") + setting + "=" + value + "\n");
   }
 
-  /** Redeploys billing, switching its idempotency key's suffix between /charge and /edited. */
   void editCall() {
     callIsEdited = !callIsEdited;
     edit(

@@ -41,10 +41,7 @@ final class Model {
   /** An order in the simulated shop. Its {@code orderingKey} may be null. */
   record Order(int number, Origin origin, Instant at, String orderingKey) {
 
-    /**
-     * Returns how far in the future the order's event is scheduled. The delay is fixed for each
-     * order, so it is the same if the order is placed again after a restore.
-     */
+    /** Returns the order's scheduling delay. It is fixed, so a restore does not change it. */
     Duration delay() {
       return Duration.ofMinutes(
           origin == Origin.SCHEDULE ? Run.pick(List.of(0, 1, 100, 4000), number) : 0);
@@ -91,15 +88,12 @@ final class Model {
   private final Set<Integer> notForLedger = new HashSet<>();
   private final Map<Outcome, String> forbidden = new HashMap<>();
 
-  /** Creates a model. {@code count} returns how often an effect has happened for an order. */
+  /** {@code count} tells how often an effect, such as a charge, has happened for an order. */
   Model(ToIntBiFunction<Effect, Integer> count) {
     this.count = count;
   }
 
-  /**
-   * From now on, fails the simulation if the consumer books, charges or sends a mail for this
-   * order. What it has already done stays allowed.
-   */
+  /** Fails the simulation if the consumer causes a new booking, charge or mail for this order. */
   void forbid(String consumer, int order, String why) {
     excuse(consumer, order);
     for (Effect effect : Effect.values()) {
@@ -116,7 +110,7 @@ final class Model {
     forbid(consumer, order, DROPPED);
   }
 
-  /** Forbids all past and future effects of an order for which outbox_cancel has succeeded. */
+  /** Records that an order was cancelled, so any booking, charge or mail for it is an error. */
   void cancel(int order) {
     for (Effect effect : Effect.values()) {
       excuse(effect.consumer, order);
@@ -129,7 +123,6 @@ final class Model {
     excused.add(new Case(consumer, order));
   }
 
-  /** Records that the order is older than the consumer ledger, which therefore need not book it. */
   void predatesLedger(int order) {
     excuse("ledger", order);
     notForLedger.add(order);
@@ -169,15 +162,14 @@ final class Model {
         .anyMatch(o -> o.order == order && o.effect.consumer.equals(consumer));
   }
 
-  /** Returns the order's own number, and those of its reminders. */
   private List<Integer> withReminders(Order order) {
     int reminders = hasReminders && order.number <= 2 ? REMINDER_DAYS.size() : 0;
     return IntStream.rangeClosed(0, reminders).mapToObj(i -> order.number + 1000 * i).toList();
   }
 
   /**
-   * Fails if Twinbox suspects that an order's last reminder was already sent before a database
-   * restore. That reminder is due months after any restore, when such doubts must have ended.
+   * Fails if Twinbox blocks an order's last reminder as a possible duplicate after a restore. That
+   * reminder is due months after the restore, so it cannot have been sent before it.
    */
   void checkDoubt(int number) {
     if (number / 1000 == REMINDER_DAYS.size()) {
@@ -194,7 +186,6 @@ final class Model {
         .map(number -> new Violation("Missing reminder", "number " + number));
   }
 
-  /** Checks that no effect has happened twice, and that no forbidden effect has happened. */
   void checkSafety() {
     for (int number : orders.stream().flatMap(order -> withReminders(order).stream()).toList()) {
       for (Effect effect : Effect.values()) {
@@ -211,7 +202,6 @@ final class Model {
     }
   }
 
-  /** Returns the first required effect that has not happened. None may be missing at the end. */
   Optional<Violation> firstMissing() {
     for (Order order : orders) {
       for (Effect effect : Effect.values()) {

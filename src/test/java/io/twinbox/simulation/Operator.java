@@ -23,15 +23,11 @@ final class Operator {
 
   static final String COMMIT = " --reason=simulation --yes";
 
-  /**
-   * A repair command. Some repairs state a fact, such as "this call was never made". Before each
-   * run, {@code isTrue} checks that the fact still holds.
-   */
+  /** A repair command, which runs only while its premise ("this call was never made") is true. */
   record Repair(Pod where, String command, BooleanSupplier isTrue) {}
 
   boolean putsOff;
 
-  /** A line of reconcile's CSV file with an order that the ledger lacks. */
   private static final Pattern MISSING = Pattern.compile("\"(\\d+)\",\"total\",.*,-100\\b");
 
   private final World world;
@@ -59,7 +55,6 @@ final class Operator {
         .anyMatch(database -> !database.jdbc.queryForList("SELECT FROM " + rows).isEmpty());
   }
 
-  /** Runs a command, and records in the simulation's log whether it changed anything. */
   Result run(Pod where, String command) {
     long before = changes();
     String shown =
@@ -115,7 +110,6 @@ final class Operator {
     }
   }
 
-  /** Replays all dead letters, or those that match an error text, by command or by SQL function. */
   void replayAll(Pod consumer, int choice) {
     if (consumer.isRunning()) {
       world.story.count(Kind.REPLAY_ALL);
@@ -138,7 +132,6 @@ final class Operator {
     }
   }
 
-  /** Resumes everything that the command overview shows as paused, except the given pods. */
   void resume(List<Pod> except) {
     if (!hasAlert("twinbox_pause")) {
       return;
@@ -161,7 +154,6 @@ final class Operator {
     }
   }
 
-  /** Runs reconcile for the topic or one consumer, with the default or an explicit time range. */
   void reconcile(int choice) {
     Pod pod =
         Run.pick(
@@ -175,7 +167,6 @@ final class Operator {
     }
   }
 
-  /** Reconciles every folder, runs the suggested repairs, and returns whether anything changed. */
   boolean reconcileEverything() {
     long before = changes();
     for (Pod pod : machines.pods) {
@@ -210,9 +201,8 @@ final class Operator {
       if (state.path("repair").isTextual()) {
         repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
       } else if (state.path("state").asText().equals("lost")) {
-        // reconcile does not suggest republishing lost events if consumers that were added later
-        // would receive them too. The runbook leaves that choice to the operator, and the simulated
-        // operator republishes them.
+        // Republishing these lost events also sends them to consumers that were added later, so
+        // `reconcile` leaves the decision to the operator. The simulated one always republishes.
         for (JsonNode name : state.path("names")) {
           run(pod, "outbox-republish --ids=" + name.asText() + COMMIT);
         }
@@ -220,7 +210,6 @@ final class Operator {
     }
   }
 
-  /** Books the orders that reconcile's CSV file lists as missing, as the runbook advises. */
   private void bookCorrections(Path csv) {
     for (MatchResult line : MISSING.matcher(Machines.read(csv)).results().toList()) {
       Order order = world.model.orders.get(Integer.parseInt(line.group(1)) - 1);
@@ -234,10 +223,6 @@ final class Operator {
     }
   }
 
-  /**
-   * Returns whether the order is merely waiting in the ledger's Pub/Sub subscription, and will be
-   * booked without any repair.
-   */
   private boolean onlyWaits(int order) {
     return world.broker.backlog(machines.ledger).stream().anyMatch(m -> Broker.orderIn(m) == order)
         && world.stored(machines.ledger, "true").isEmpty()

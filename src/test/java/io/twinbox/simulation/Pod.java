@@ -53,7 +53,6 @@ final class Pod implements AutoCloseable {
   final String name;
   final Path folder;
 
-  /** The settings that the simulation may change between two starts of the pod. */
   final Map<String, Object> settings = new ConcurrentHashMap<>();
 
   /** Intercepts the SQL statements of the pod's routes, and may call {@link #crash}. */
@@ -134,7 +133,6 @@ final class Pod implements AutoCloseable {
     return running;
   }
 
-  /** Simulates the start of a new process, and throws if a startup check fails. */
   void start() {
     running = false;
     crashed = false;
@@ -184,7 +182,6 @@ final class Pod implements AutoCloseable {
     invokeMethod(beans.getBean(RouteLoader.class), "loadConsumer", camel);
   }
 
-  /** Runs a route of the route set produce, and returns whether it succeeded. */
   boolean produce(String route) {
     return work(
         "produce",
@@ -202,7 +199,6 @@ final class Pod implements AutoCloseable {
     work("dispatch", () -> poll("dispatch-ordered"));
   }
 
-  /** Delivers a message to the consumer, and returns whether it was acknowledged. */
   boolean deliver(PubsubMessage message) {
     return work("consume", () -> workers.deliver(message, fill -> run("consume", fill)));
   }

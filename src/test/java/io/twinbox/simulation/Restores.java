@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Simulates backups and the tasks of docs/restore.md. Other steps may run between two tasks. */
+/** Simulates backups and the restore procedure, interleaved with other simulation steps. */
 final class Restores {
 
   private enum Way {
@@ -139,8 +139,8 @@ final class Restores {
   }
 
   /**
-   * Recovers a consumer's lost messages with inbox-restore, if the consumer was added after the
-   * backup. The command restore misses such a consumer, because the backup has no record of it.
+   * Runs {@code inbox-restore} for a consumer that is newer than the backup. The general {@code
+   * restore} command recovers messages only for consumers that the backup knows.
    */
   private void bringBackIfNew(Pod consumer, Instant restoredTo) {
     if (operator.hasAlert(
@@ -191,7 +191,6 @@ final class Restores {
     world.check();
   }
 
-  /** Runs the two commands that restore printed to recover and resume a paused consumer. */
   private void bringBack(MatchResult commands) {
     Pod consumer = world.consumer(commands.group(1));
     consumer.heartbeat();
@@ -242,8 +241,7 @@ final class Restores {
         printed += result.out();
         return;
       }
-      // The only expected reason for the command restore to fail is that produce has not run yet.
-      // So run produce, and try again.
+      // `restore` may have failed because it needs `produce` to run first.
       world.produce();
     }
     throw new Model.Violation("Endless hold", "restore keeps failing");

@@ -210,8 +210,7 @@ final class Run {
       // up.
       machines.inbox.jdbc.update("UPDATE transactional_inbox_consumer SET returned_at = NULL");
       world.check();
-      // Twinbox may suggest several repairs for a failure, with the safest first. Adding 1 makes
-      // the operator start with the second, so that the riskier ones get tested too.
+      // Start with the second repair that Twinbox suggests, so that riskier ones are tested too.
       boolean foundFailures = failures.settle(round + 1);
       if (isScheduled || operator.hasAlert(SCHEDULED)) {
         continue;

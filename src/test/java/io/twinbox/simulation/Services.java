@@ -38,13 +38,9 @@ final class Services implements HttpHandler {
   private final Map<String, Instant> keys = new HashMap<>();
   private final Map<Effect, Deque<Kind>> faults = new EnumMap<>(Effect.class);
 
-  /** The accounts that were asked to charge each order. */
   private final Multimap<Integer, String> accounts = HashMultimap.create();
 
-  /**
-   * The orders for which Twinbox has requested the second of their two mails. That request shows
-   * that Twinbox knows that the first mail was sent.
-   */
+  /** Orders whose second mail was requested, so Twinbox must know that the first was sent. */
   final Set<Integer> confirmedMails = new HashSet<>();
 
   Services(World world) {

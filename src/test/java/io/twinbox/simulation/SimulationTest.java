@@ -100,12 +100,12 @@ class SimulationTest {
   }
 
   @Test
-  void ifImportingPastEventsFailsBecauseTheirSourceWasRenamedTheSuggestedFixWorks() {
+  void pastEventsOfARenamedSourceCanBeImportedByFollowingTheErrorsAdvice() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
   @Test
-  void eventsOlderThanAConsumerAreNotReportedAsLostAfterOneOfThemIsErased() {
+  void erasingAnOldEventDoesNotMakeANewConsumerAppearToHaveLostEvents() {
     assertHolds("LATE_ROW FLOW RECONCILE ERASE ADD_LEDGER");
     assertHolds("ROW FLOW ADD_LEDGER ERASE RECONCILE");
   }
@@ -124,7 +124,7 @@ class SimulationTest {
   }
 
   @Test
-  void erasingAnEventJustAfterARestoreDoesNotBreakTheRecoveryOfANewConsumer() {
+  void aNewConsumerRecoversFromARestoreEvenIfAnEventIsErasedMeanwhile() {
     assertHolds("EVENT BACK_UP EVENT ADD_BILLING:703 RESTORE:662 ERASE");
   }
 
@@ -134,7 +134,7 @@ class SimulationTest {
   }
 
   @Test
-  void importingPastEventsAgainAfterARestoreDoesNotSkipTheCallsForNewerEvents() {
+  void newEventsStillCallTheServiceIfPastEventsAreReimportedAfterARestore() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
@@ -149,25 +149,25 @@ class SimulationTest {
   }
 
   @Test
-  void aConsumerAddedAfterTheBackupGetsItsEventsEvenIfNoPodRanDuringTheRestore() {
+  void aRestoreLosesNoEventsOfAConsumerThatWasAddedAfterTheBackup() {
     assertHolds("BACK_UP EVENT_WITHOUT_KEY ADD_LEDGER TWO_DATABASES FLOW RESTORE:718");
     assertHolds("BACK_UP TWO_DATABASES ADD_BILLING REFUSED_ORDER RESTORE:202");
   }
 
   @Test
-  void aReplayAfterARestoreDoesNotRepeatACallThatAnOperatorRetriedAfterTheBackup() {
+  void aCallRetriedAfterTheBackupIsNotRepeatedAfterTheRestore() {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 
   @Test
-  void afterARestoreACancelledEventIsNotAppliedAndAnEmittedEventCannotBeCancelled() {
+  void cancellingAScheduledEventStaysReliableAcrossADatabaseRestore() {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP CANCEL:1 DAYS_PASS FLOW RESTORE");
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW RESTORE:288 CANCEL");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW RESTORE CANCEL");
   }
 
   @Test
-  void aRestoreRepeatsNoCallOfAScheduledEvent() {
+  void aScheduledEventDoesNotCauseADuplicateExternalCallAfterARestore() {
     assertHolds("EVENT FLOW SCHEDULED_EVENT BACK_UP DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW BACK_UP SCHEDULED_EVENT DAYS_PASS FLOW DAYS_PASS RESTORE");
     assertHolds("EVENT FLOW DELAY_RECEIPTS BACK_UP EVENT FLOW MINUTES_PASS FLOW RESTORE");
@@ -181,11 +181,10 @@ class SimulationTest {
   }
 
   @Test
-  void aRestoreNeitherDuplicatesScheduledRemindersNorBlocksThoseDueMonthsLater() {
+  void scheduledRemindersAreSentExactlyOnceDespiteADatabaseRestore() {
     assertHolds("REMINDERS BACK_UP EVENT FLOW DAYS_PASS FLOW DAYS_PASS FLOW RESTORE");
   }
 
-  /** Simulates the seeds, and returns how often each kind of step and repair changed something. */
   private static Map<String, Integer> runSeeds(long first, long last) {
     Map<String, Integer> effects = new TreeMap<>();
     long start = System.nanoTime();

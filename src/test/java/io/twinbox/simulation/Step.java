@@ -40,15 +40,13 @@ record Step(Kind kind, int choice) {
       steps.add(backup, new Step(Kind.BACK_UP, 0));
     }
     if (random.nextBoolean()) {
-      // Charge one order at the very start, so that backups show billing as an active consumer.
-      // Only then does Twinbox offer to repeat its recent calls after a restore. Without this step,
-      // most backups would be taken too early to test that.
+      // Process one order before any backup. The command `restore` offers to repeat a consumer's
+      // calls only if the backup shows it as active, which random steps alone rarely achieve.
       steps.addAll(0, parse("EVENT FLOW"));
     }
     return steps;
   }
 
-  /** Reads steps as a failure prints them, such as {@code ROW DELIVER:2}. */
   static List<Step> parse(String text) {
     return Stream.of(text.strip().split("\\s+"))
         .map(word -> (word + ":0").split(":"))

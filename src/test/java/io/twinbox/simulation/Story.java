@@ -17,7 +17,6 @@ final class Story {
     lines.add(format.formatted(values));
   }
 
-  /** Adds a line to the log, and counts that a step of the given kind has changed something. */
   @FormatMethod
   void tell(Kind kind, String format, Object... values) {
     count(kind);

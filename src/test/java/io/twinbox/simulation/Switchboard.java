@@ -18,7 +18,6 @@ public final class Switchboard implements Driver {
 
   private static final Map<String, Line> LINES = new ConcurrentHashMap<>();
 
-  /** Registers a source of connections, and returns its JDBC URL. */
   static String add(String name, Line line) {
     String url = "jdbc:simulation:" + name;
     LINES.put(url, line);

@@ -61,7 +61,6 @@ final class Terminal {
     inboxUrl = Switchboard.add("inbox", () -> machines.inbox.connect(null));
   }
 
-  /** Runs a SELECT, or a command line as Twinbox prints it, including environment variables. */
   Result run(Pod where, String command, Instant now) {
     if (command.startsWith("SELECT")) {
       new JdbcTemplate(new DriverManagerDataSource(inboxUrl)).execute(command);
@@ -121,10 +120,7 @@ final class Terminal {
     return now;
   }
 
-  /**
-   * Returns a command-line parser. Building one is slow, so it is reused for commands that only run
-   * an SQL file, which keep no state between runs.
-   */
+  /** Reuses the parsers of stateless SQL commands, because building a parser is slow. */
   private CommandLine line(Map<String, String> variables, String command) {
     Path folder = Path.of(variables.remove("twinbox.topic.dir"));
     if (lines.size() > 100) {

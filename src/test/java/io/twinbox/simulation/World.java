@@ -30,7 +30,7 @@ final class World {
   /** The earliest timestamp that a new BigQuery row may have (see docs/guarantees.md). */
   Instant earliestRow = START.minus(Duration.ofHours(5));
 
-  /** Whether there may be unread rows. produce is slow, so {@link #flow} runs it only if so. */
+  /** Whether BigQuery may have new rows. If not, {@link #flow} skips the slow query run. */
   boolean produceIsDue;
 
   private final Map<String, Integer> rows = new HashMap<>();
@@ -91,8 +91,8 @@ final class World {
   }
 
   /**
-   * Advances the simulated clock, and lets the pods write heartbeats. A consumer with waiting
-   * messages writes none: if it had been running all that time, it would have processed them.
+   * Advances the simulated clock, and lets the pods write heartbeats. Skips consumers with a
+   * backlog, because a heartbeat would claim that they ran all that time without processing it.
    */
   void pass(Duration time) {
     now = now.plus(time);
@@ -106,7 +106,6 @@ final class World {
     return machines.consumers.stream().filter(pod -> pod.name.equals(name)).findAny().orElseThrow();
   }
 
-  /** Places an order, and returns its number. */
   int place(Origin origin, Instant at, int choice) {
     String orderingKey = choice % 3 == 0 ? null : "customer-" + choice % 3;
     Order order = new Order(model.orders.size() + 1, origin, at, orderingKey);
@@ -165,7 +164,6 @@ final class World {
     return Integer.parseInt(payload.replaceFirst("(?s).*\"order\": ?(\\d+).*", "$1"));
   }
 
-  /** Returns the order numbers of a consumer's stored messages, by message key. */
   Map<String, Integer> stored(Pod consumer, String condition) {
     return orders(
         machines.inbox,
@@ -174,7 +172,6 @@ final class World {
             .formatted(consumer.name, condition));
   }
 
-  /** Returns the order numbers of the events in the outbox, by event id. */
   Map<String, Integer> inOutbox(String condition) {
     return orders(
         machines.outbox, "id", "pubsub_outbox WHERE topic_name = 'orders' AND " + condition);
@@ -194,7 +191,6 @@ final class World {
     return orders;
   }
 
-  /** Runs produce, and returns whether it succeeded. */
   boolean produce() {
     tick();
     boolean succeeded = machines.orders.produce("produce");
@@ -251,7 +247,6 @@ final class World {
     }
   }
 
-  /** Makes a pod crash at its next commit, or after the given number of SQL statements. */
   void armCrash(Pod pod, Kind kind, int statements) {
     AtomicInteger left = new AtomicInteger(statements);
     pod.wire =
@@ -269,7 +264,6 @@ final class World {
         };
   }
 
-  /** Advances the clock until the next reminder is due. Returns false if none is scheduled. */
   boolean passUntilNextReminder() {
     Timestamp due =
         machines.inbox.jdbc.queryForObject(
@@ -303,10 +297,6 @@ final class World {
     machines.pods.forEach(pod -> pod.wire = sql -> {});
   }
 
-  /**
-   * Checks that no booking, charge or mail is duplicated or forbidden, and that no scheduled event
-   * was published early.
-   */
   void check() {
     rows.clear();
     machines

@@ -8,7 +8,6 @@ public final class Manual {
 
   private Manual() {}
 
-  /** Returns the first code block of this language after a heading. */
   public static String block(String page, String heading, String language) {
     String section =
         TopicFile.read(Path.of("docs", page + ".md")).split("# " + heading + "\n", -1)[1];

@@ -14,7 +14,7 @@ final class QuickContext extends AnnotationConfigApplicationContext {
       new ConcurrentHashMap<>() {
         @Override
         public void clear() {
-          // Keep the entries, although Spring clears this cache after each context has started.
+          // Ignore Spring's request to clear the cache, so that later contexts can reuse it.
         }
       };
 

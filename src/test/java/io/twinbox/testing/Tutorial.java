@@ -33,10 +33,9 @@ public final class Tutorial {
   /** A {@code text} block, with output that {@code twinbox run} is expected to print. */
   public record Printed(String lines) implements Step {}
 
-  /** A step in which the tutorial tells the reader to "Press Ctrl-C". */
   public record Stop() implements Step {}
 
-  /** A code block that creates or changes a file, whose path ends the preceding sentence. */
+  /** A tutorial's code block that edits a file. The sentence before it ends with the path. */
   public record Edit(String path, boolean isNew, boolean isDiff, String text) implements Step {
 
     public void applyTo(Path project) throws IOException {
@@ -61,7 +60,6 @@ public final class Tutorial {
 
   private Tutorial() {}
 
-  /** Creates the tutorial's project by running only the steps that change files. */
   public static void writeProject(Path project) throws IOException {
     for (Step step : steps()) {
       String line = step instanceof Command command ? command.line() : "";

@@ -71,7 +71,7 @@ class OutboxPutTest {
   }
 
   @Test
-  void acceptsStringsAndNullsFromJdbc() throws SQLException {
+  void outboxPutAcceptsStringsAndNullsAsJdbcParameters() throws SQLException {
     put("orders", "x", "{\"type\": \"a\"}");
     assertThat(event()).containsEntry("attributes", "{\"type\": \"a\"}");
     put("orders", "x".getBytes(StandardCharsets.UTF_8), "{\"type\": \"b\"}");
@@ -92,7 +92,7 @@ class OutboxPutTest {
     }
   }
 
-  /** Drivers can pass a map only to a jsonb parameter, so the script must make attributes jsonb. */
+  /** Drivers can bind a map only to jsonb, so outbox_put must take its attributes as jsonb. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anOptionalUpgradeScriptLetsDatabaseDriversPassEventAttributesAsMapsOrStrings(

@@ -114,8 +114,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT id FROM inbox_dead ORDER BY 1", Long.class))
         .isEqualTo(dead);
     assertThat(count("twinbox_audit")).isEqualTo(repairs);
-    // Each dump records a BigQuery row that changed after its event was emitted. After the upgrade,
-    // that old change must be marked as accepted, so that it raises no alert.
+    // In each old version's database, a BigQuery row changed after its event was emitted. The
+    // upgrade must mark that change as accepted, so that it raises no alert.
     assertThat(
             jdbc.queryForList(
                 "SELECT accepted_hash = payload_hash FROM produce_changed", Boolean.class))
@@ -188,7 +188,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
 
   /** The comment at the top of the dump 0571087.sql describes the messages that this test uses. */
   @Test
-  void callsThatWereMadeAreNotMadeAgain() throws Exception {
+  void anUpgradeDoesNotRepeatExternalCallsThatTheOldVersionMade() throws Exception {
     restore("0571087");
     jdbc.execute(
         """
@@ -232,7 +232,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
 
   /** The comment at the top of the dump f522c4a.sql describes the messages that this test uses. */
   @Test
-  void aCallWhoseOutcomeIsUnknownIsRepeatedWithItsKey() throws Exception {
+  void afterAnUpgradeACallWithUnknownOutcomeIsRetriedWithTheSameIdempotencyKey() throws Exception {
     restore("f522c4a");
     jdbc.execute(
         """
@@ -261,7 +261,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
 
   @ParameterizedTest
   @CsvSource({"09c7eec, dues", "847d666, royalties"})
-  void callsThatAnEarlierVersionHasLeftInDoubtCanBeSettled(String version, String topic)
+  void anOperatorCanResolveCallsWithUnknownOutcomesFromBeforeAnUpgrade(String version, String topic)
       throws Exception {
     restore(version);
     String consumer = topic + "-billing";
@@ -333,7 +333,6 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(count("pubsub_outbox_queue")).isZero();
   }
 
-  /** Returns each event's state by id. States that change with time are all mapped to "queued". */
   private Map<String, String> events() {
     Map<String, String> events = new TreeMap<>();
     jdbc.query(
@@ -377,7 +376,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void servicesEmitWhileAMigrationWaitsForALongTransaction() throws Exception {
+  void eventsCanBeEmittedWhileAMigrationWaitsForALongTransaction() throws Exception {
     restore("f522c4a");
     try (Connection report = jdbc.getDataSource().getConnection();
         Statement statement = report.createStatement()) {

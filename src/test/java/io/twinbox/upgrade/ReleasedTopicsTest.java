@@ -43,7 +43,7 @@ class ReleasedTopicsTest extends TwinboxTest {
   }
 
   @Test
-  void noSettingOfTheFirstVersionIsTakenForAMisspelling() throws Exception {
+  void settingsFromTheFirstReleaseAreNotReportedAsTypos() throws Exception {
     Map<String, Object> settings =
         Files.readAllLines(Path.of("src/test/resources/released/24832b8.settings")).stream()
             .filter(name -> !name.startsWith("#"))

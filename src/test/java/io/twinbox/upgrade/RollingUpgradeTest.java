@@ -152,7 +152,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void onlyTheNewVersionPublishesAScheduledEventButAnOldConsumerCanApplyIt() throws Exception {
+  void aConsumerOnAnOldVersionAppliesAScheduledEventPublishedByTheNewVersion() throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
         "SELECT outbox_schedule('orders', 'scheduled', event_key => 'a', due_at => now())");

@@ -137,7 +137,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
-  void aReplicationSessionQueuesEmittedEventsForPublishingButNotCopiedOutboxRows() {
+  void inReplicaModeOutboxPutStillQueuesAnEventButAPlainInsertDoesNot() {
     jdbc.execute(
         """
         SET session_replication_role = replica;

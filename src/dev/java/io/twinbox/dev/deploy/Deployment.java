@@ -66,7 +66,6 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Adds an existing folder to main.tf as a topic, as a consumer or as both. */
   void addEntries(Path dir) throws IOException {
     PropertyResolver settings = TopicSettings.read(dir, Map.of());
     String topic = settings.getProperty("topic.name");
@@ -94,7 +93,6 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Adds the project's first topic, whose overlay also gets the database migration Job. */
   public void addFirstTopic() throws IOException {
     addTopic();
     addProcess("migrate");
@@ -132,7 +130,6 @@ public record Deployment(Templates templates) {
         "  - ../../../%DEPLOY%/twinbox/k8s/processes/migrate\n");
   }
 
-  /** Replaces text in a file, but only if the current command has written that file. */
   private void replace(String name, String old, String text) throws IOException {
     Path file = file(name).normalize();
     if (templates.reported().stream().map(Path::normalize).anyMatch(file::equals)) {
@@ -230,7 +227,6 @@ public record Deployment(Templates templates) {
     }
   }
 
-  /** Replaces the pattern's first match. If none exists, tells the user how to edit the file. */
   private void edit(Path file, String pattern, String replacement, String description)
       throws IOException {
     String text = Files.exists(file) ? Files.readString(file) : "";

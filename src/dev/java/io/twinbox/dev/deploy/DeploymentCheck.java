@@ -67,7 +67,6 @@ public final class DeploymentCheck {
     return check.mistakes;
   }
 
-  /** Maps each process that a folder deploys, such as dispatch, to its service account. */
   public static Map<String, String> accounts(Path folder) {
     DeploymentCheck check = new DeploymentCheck(folder, false);
     Matcher prefix = PREFIX.matcher(check.overlay);
@@ -225,11 +224,6 @@ public final class DeploymentCheck {
     }
   }
 
-  /**
-   * Reports each BigQuery dataset that a query reads, but that main.tf gives no access to.
-   * query.sql may read those listed in {@code datasets}. The queries of the command {@code
-   * reconcile} may also read those in {@code reconcile_datasets}.
-   */
   private void checkDatasets(Environment environment, String entry, Consumer<Finding> warnings) {
     Path file = environment.dir().resolve("main.tf");
     String terraform = withoutHashComments(file);

@@ -62,11 +62,7 @@ public record Destination(Path folder, String setting, String value) {
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 
-  /**
-   * Returns the environment variable that supplies this setting. For provider.url=${MAIL_URL}, that
-   * is MAIL_URL. If the value has no placeholder, the variable is named after the setting, as in
-   * PROVIDER_URL.
-   */
+  /** Returns the environment variable in the value, or else the one named after the setting. */
   public String variable() {
     Matcher reference = REFERENCE.matcher(value);
     return SettingNames.variable(reference.find() ? reference.group(1) : setting);

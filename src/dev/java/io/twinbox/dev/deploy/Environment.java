@@ -76,7 +76,6 @@ public record Environment(Path dir) {
     return Stream.concat(Stream.of(this), others().stream()).toList();
   }
 
-  /** Returns the topic and consumer folders that this environment deploys. */
   public List<Path> folders() {
     return hasCloudRun()
         ? Folders.in(List.of(dir.resolve("../topics").normalize()))
@@ -91,7 +90,6 @@ public record Environment(Path dir) {
             .toList();
   }
 
-  /** Returns the environment variables that every pod of this environment gets. */
   public Map<String, String> variables() {
     Kustomization overlay = new Kustomization(dir);
     List<String> lines = new ArrayList<>(overlay.environment("literals"));
@@ -140,7 +138,6 @@ public record Environment(Path dir) {
     }
   }
 
-  /** Returns the database user name for a service account such as orders-dispatch. */
   public String user(String account) {
     String user = variables().getOrDefault("SPRING_DATASOURCE_USERNAME", "");
     return user.contains(ACCOUNT)

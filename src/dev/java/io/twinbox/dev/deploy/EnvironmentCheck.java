@@ -194,7 +194,6 @@ public final class EnvironmentCheck {
     }
   }
 
-  /** Warns of URLs and Google projects that are hard-coded in routes and queries. */
   private void findFixedNames(Path folder) {
     for (Path route : Folders.list(folder, "*.camel.yaml")) {
       for (String step :
@@ -205,8 +204,8 @@ public final class EnvironmentCheck {
     for (Path query : Destination.queries(folder)) {
       String sql = TopicFile.read(query).replaceAll("\\{\\{[\\w.-]+}}", "SETTING");
       for (TableName table : new QueryTables(sql).all()) {
-        // Warn only if the query hard-codes the Google project id. Settings were replaced with the
-        // word SETTING above, which this lower-case pattern does not match.
+        // Warn only if the query hard-codes the Google project id. An id from a placeholder appears
+        // here as SETTING, which this lower-case pattern does not match.
         if (table.project().matches("(?!bigquery-public-data)[a-z0-9.-]+")
             && !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA")) {
           warn(
@@ -281,8 +280,8 @@ public final class EnvironmentCheck {
               .formatted(one, other),
           SHARING_REMEDY);
     }
-    // Shared URLs, topics and datasets get only a note, because sharing can be correct. For
-    // example, Stripe has one URL for test and live payments.
+    // Two environments may share a URL, topic or dataset on purpose, so print a note and not a
+    // warning. For example, Stripe has one URL for test and live payments.
     Set<String> shared =
         new TreeSet<>(find("\"(projects/[^\"$]+|[\\w-]+\\.[a-zA-Z_]\\w*)\"", terraform(one)));
     shared.removeIf(name -> !terraform(other).contains(name));
@@ -296,10 +295,6 @@ public final class EnvironmentCheck {
                 "%s and %s share %s. Make sure that this is intended".formatted(one, other, name)));
   }
 
-  /**
-   * Returns the values that identify an environment's Terraform state. For a remote state, that is
-   * its location, such as bucket and prefix. For a local state file, it is the id in "lineage".
-   */
   private static List<String> states(Environment one) {
     List<String> states =
         new ArrayList<>(
@@ -331,7 +326,6 @@ public final class EnvironmentCheck {
     return Pattern.compile(pattern).matcher(text).results().map(MatchResult::group).toList();
   }
 
-  /** Adds a warning for the first line of the file that contains the text {@code at}. */
   private void warn(Path file, String at, String problem, String remedy) {
     warnings.add(finding(file, at, problem, remedy));
   }

@@ -36,7 +36,6 @@ public final class ExistingProject {
     }
   }
 
-  /** Writes the files for Cloud Run or Kubernetes, and returns the first topic's deployment. */
   public Deployment add(boolean cloudRun, String googleProject, String region) throws IOException {
     Deployment first = folders.values().iterator().next();
     Environment environment = new Environment(shared.deployDir());

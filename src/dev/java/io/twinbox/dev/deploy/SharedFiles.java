@@ -12,7 +12,6 @@ public record SharedFiles(Path project) {
 
   private static final String SOURCE = "io/twinbox/dev/shared/";
 
-  /** Returns the folder deploy, or deploy-twinbox if the repository uses deploy for other files. */
   public Path deployDir() {
     Path deploy = project.resolve("deploy");
     boolean isTaken = Files.exists(deploy) && !isCopy(deploy.resolve("twinbox"));
@@ -32,7 +31,6 @@ public record SharedFiles(Path project) {
     return Files.isDirectory(dir.resolve("k8s/processes"));
   }
 
-  /** Writes this version's manifests and Terraform module, replacing any earlier copy. */
   public void write() throws IOException {
     Path dir = dir();
     if (exist()) {

@@ -86,7 +86,6 @@ public record Templates(
     return Folders.repository(project).orElse(Folders.absolute(project));
   }
 
-  /** Returns the project's path in its repository, such as ./services/events, or a dot. */
   private String pathInRepository() {
     return Path.of(".").resolve(repository().relativize(Folders.absolute(project))).toString();
   }

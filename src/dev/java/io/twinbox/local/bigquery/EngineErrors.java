@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Distinguishes mistakes in a query from BigQuery features that the local ZetaSQL engine lacks. */
 final class EngineErrors {
 
-  /** BigQuery functions that ZetaSQL lacks. Any other unknown, unqualified name is a mistake. */
+  /** BigQuery functions that ZetaSQL lacks, listed to tell them from misspelled names. */
   private static final String FUNCTIONS =
       "MAX_BY|MIN_BY|CONTAINS_SUBSTR|COLLATE|SEARCH|TEXT_ANALYZE|BAG_OF_WORDS|TF_IDF|JSON_FLATTEN|AGG"
           + "|ST_REGIONSTATS|APPENDS|CHANGES|GAP_FILL|RANGE_SESSIONIZE|VECTOR_SEARCH|VECTOR_INDEX\\w*"

@@ -39,7 +39,6 @@ final class LocalMail {
     };
   }
 
-  /** Renders the newest emails as a web page, each in a sandboxed frame that runs no scripts. */
   synchronized Answer page() {
     StringBuilder page = new StringBuilder("<!DOCTYPE html><title>Mails</title>");
     for (int i = mails.size() - 1; i >= Math.max(0, mails.size() - MAX_SHOWN); i--) {
@@ -64,7 +63,6 @@ final class LocalMail {
     return html.isEmpty() ? "<pre>" + htmlEscape(field(mail, "text", "TextBody", "value")) : html;
   }
 
-  /** Returns the value of the first given field name that occurs anywhere in the email's JSON. */
   private static String field(JsonNode mail, String... names) {
     for (String name : names) {
       JsonNode value = mail.findValue(name);

@@ -120,10 +120,7 @@ public final class LocalProvider implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the idempotency key and response of each request that succeeded or whose payment was
-   * declined. The format is the CSV that the command {@code call-settle} reads.
-   */
+  /** Lists successful and declined payments in the CSV format that {@code call-settle} reads. */
   private String export() {
     return answers.entrySet().stream()
         .filter(call -> call.getValue().status < 300 || call.getValue().status == 402)
@@ -222,7 +219,7 @@ public final class LocalProvider implements AutoCloseable {
     lostAnswers = share;
   }
 
-  /** Withholds all responses until {@link #release} is called. Requests are still charged. */
+  /** Makes the provider keep charging, but delay its responses until {@link #release}. */
   public void hold() {
     isHolding = true;
   }
@@ -252,7 +249,6 @@ public final class LocalProvider implements AutoCloseable {
     return List.copyOf(charges);
   }
 
-  /** Returns a line with the totals of charges, refunds and emails, or empty if there are none. */
   public Optional<String> summary() {
     List<String> parts = new ArrayList<>();
     if (!charges.isEmpty()) {

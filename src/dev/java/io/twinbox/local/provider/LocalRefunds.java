@@ -12,10 +12,7 @@ final class LocalRefunds {
 
   static final String PATH = "/v1/refunds";
 
-  /**
-   * The status that a refund gets for each of Stripe's special test cards. Unlike in the real
-   * Stripe, a refund's status never changes afterwards.
-   */
+  /** The refund status for each Stripe test card. Unlike in Stripe, it never changes later. */
   private static final Map<String, String> STATUS =
       Map.of("pm_card_pendingRefund", "pending", "pm_card_refundFail", "failed");
 

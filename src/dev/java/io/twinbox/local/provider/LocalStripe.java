@@ -58,7 +58,6 @@ public final class LocalStripe {
         : error(400, "invalid_request_error", "parameter_invalid_integer");
   }
 
-  /** Charges the amount, unless the test payment method's name has "Declined" or "processing". */
   static Answer pay(Request request, int number, Consumer<BigDecimal> charge) {
     Map<String, String> form = form(request);
     String intent =

@@ -61,7 +61,6 @@ final class CsvFile {
   private final List<JsonNode> columns;
   private final Map<String, JsonNode> byName = new HashMap<>();
 
-  /** The positions of the CSV columns that are not in the table's schema. */
   private final Set<Integer> unknownColumns = new HashSet<>();
 
   private char separator;
@@ -245,7 +244,6 @@ final class CsvFile {
     return order;
   }
 
-  /** Returns whether the name resembles a table column that is missing from the CSV header. */
   private boolean isMisspelled(String name, CSVRecord header) {
     List<String> present = header.stream().map(CsvFile::normalize).toList();
     return !normalize(name).isEmpty()

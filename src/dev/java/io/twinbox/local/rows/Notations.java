@@ -26,7 +26,6 @@ import java.util.regex.Pattern;
  */
 record Notations(Path file, char separator) {
 
-  /** A non-empty CSV cell, with the JSON row that receives its converted value. */
   record Cell(ObjectNode row, int line, JsonNode column, String text) {
 
     String name() {
@@ -87,7 +86,7 @@ record Notations(Path file, char separator) {
         "Write dates such as 2026-12-31, and times such as 2026-12-31 23:59:00.");
   }
 
-  /** Converts the cells with the parser that fits them all. A parser returns null on a mismatch. */
+  /** Converts the cells with whichever of the two parsers returns non-null for all of them. */
   private void convert(
       List<Cell> cells, Function<Cell, String> one, Function<Cell, String> other, String remedy) {
     List<Function<Cell, String>> fitting = new ArrayList<>(List.of(one, other));

@@ -152,12 +152,10 @@ public final class SourceTables {
     }
   }
 
-  /** Returns the dataset part of a table's name, including the Google project if there is one. */
   private static String dataset(String table) {
     return table.replaceFirst("[.:][^.:]*$", "");
   }
 
-  /** Reads rows from a JSON array of objects, or from newline-delimited JSON. */
   private static List<Row> readJson(Path file) {
     List<Row> rows = new ArrayList<>();
     try (JsonParser json = LocalBigQuery.JSON.createParser(TopicFile.read(file))) {

@@ -60,7 +60,6 @@ public final class AdminSession implements AutoCloseable {
   private final JdbcTemplate jdbc;
   private final PsqlScript tables = new PsqlScript(List.of(), "");
 
-  /** Connects, and prompts for a password if the server requires one and none was given. */
   public AdminSession(String url) throws SQLException {
     connection = connect(ServerUrl.parse(url, "The database"), new Properties());
     jdbc = ThrowawayDatabase.jdbc(connection);
@@ -97,7 +96,7 @@ public final class AdminSession implements AutoCloseable {
     return connection.getCatalog();
   }
 
-  /** Grants each user (a key of the map) the role of its process (the value, such as consume). */
+  /** Grants roles. {@code processes} maps each user to its kind of process, such as consume. */
   public void grantRoles(Map<String, String> processes) {
     String[] users = processes.keySet().toArray(String[]::new);
     List<String> missing =
@@ -156,10 +155,7 @@ public final class AdminSession implements AutoCloseable {
     return "Ran " + file;
   }
 
-  /**
-   * Runs a business-grants.sql. Skips any statement that creates something that already exists,
-   * such as a row security policy.
-   */
+  /** Runs a business-grants.sql, skipping statements whose objects already exist. */
   public String grantRights(Path file, String consumer) throws SQLException {
     StringBuilder report = new StringBuilder("Ran " + file);
     for (Step step : Iterables.concat(new PsqlScript(List.of(file), consumer).sessions)) {
@@ -206,7 +202,6 @@ public final class AdminSession implements AutoCloseable {
     }
   }
 
-  /** Runs a statement. Treats the warnings "not granted" and "table exists" as errors. */
   private void execute(String sql, String place) {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);

@@ -173,7 +173,6 @@ final class Loader {
     }
   }
 
-  /** Runs a statement. If it fails because a role does not exist, creates the role and retries. */
   private void runWithRoles(Step step) {
     Set<String> created = new HashSet<>();
     try {

@@ -86,7 +86,7 @@ final class PsqlScript {
     files.forEach(this::add);
   }
 
-  /** Parses a file, unless it was already included, and returns its statements by connection. */
+  /** Parses a file unless already included. Returns one list of statements per session. */
   List<List<Step>> add(Path file) {
     int first = sessions.size();
     if (!includedBy.containsKey(Folders.absolute(file))) {
@@ -148,7 +148,6 @@ final class PsqlScript {
     }
   }
 
-  /** Expands {@code :name}, {@code :'name'} or {@code :"name"}, unless the variable is unset. */
   private String value(Matcher variable) {
     String value = variables.get(variable.group(2));
     String quote = variable.group(1);

@@ -45,7 +45,7 @@ final class Rights {
   private final String role;
   private final Consumer<Object> warnings;
 
-  /** The permissions already reported as missing. Later tests get them, to avoid repeat reports. */
+  /** Missing permissions are granted to later tests, so that each is reported only once. */
   private final List<Right> reported = new ArrayList<>();
 
   private Rights(Path file, String role, Consumer<Object> warnings) {
@@ -88,7 +88,6 @@ final class Rights {
     return null;
   }
 
-  /** Creates Twinbox's roles and the consumer's user, with the permissions of production. */
   private static void createRoles(JdbcTemplate database, String consumer) {
     database.execute(
         TWINBOX_ROLE
@@ -173,16 +172,12 @@ final class Rights {
     private final Function<String, String> work;
     private final List<Right> added = new ArrayList<>();
 
-    /** Creates a search. {@code work} runs SQL as a given role, and returns its error or "". */
+    /** Takes {@code work}, which runs SQL as a given role and returns the error text or "". */
     Search(JdbcTemplate session, Function<String, String> work) {
       this.session = session;
       this.work = work;
     }
 
-    /**
-     * Reruns the SQL with more and more permissions, until it has the expected outcome or there are
-     * no more permissions to try. Returns the last attempt's error, or an empty string.
-     */
     String grantUntil(String expected) {
       String outcome = attempt(role, added);
       while (!outcome.equals(expected) && added.addAll(missingRights(outcome))) {
@@ -211,7 +206,7 @@ final class Rights {
       }
     }
 
-    /** Finds which added permissions are necessary, and warns that production lacks them. */
+    /** Warns about permissions that the SQL needs, but business-grants.sql does not grant. */
     void report(String outcome, String who) {
       for (Right right : List.copyOf(added)) {
         if (attempt(role, added.stream().filter(other -> !other.equals(right)).toList())

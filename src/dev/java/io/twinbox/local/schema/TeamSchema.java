@@ -70,7 +70,6 @@ public final class TeamSchema {
                 .replace("%NAME%", Loader.literal(home)));
   }
 
-  /** Returns whether the first schema-qualified name in a dump's statement is a Twinbox object. */
   private boolean isAbout(Step step, Set<String> names) {
     Matcher name = QUALIFIED.matcher(step.text());
     return dumpsWithTwinbox.contains(step.file())

@@ -64,7 +64,6 @@ public final class ThrowawayServer implements AutoCloseable {
     return address + database + parameters;
   }
 
-  /** Returns a URL for psql, without the login. */
   public String psqlUrl(String database) {
     return address.replace("jdbc:", "") + database;
   }
@@ -79,7 +78,6 @@ public final class ThrowawayServer implements AutoCloseable {
     return DriverManager.getConnection(url(database), simple);
   }
 
-  /** Returns the name of the temporary role that stands in for the consumer's database user. */
   String consumer() {
     return id + "_consumer";
   }

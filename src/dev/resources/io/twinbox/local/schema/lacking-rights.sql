@@ -1,6 +1,5 @@
--- Returns the permissions that might fix an error, which are those that the role lacks on the objects named in the error message.
--- The schemas on the search path are always checked too, because their tables are invisible without USAGE. The order of the
--- result matters. If either of two permissions fixes the error, the caller suggests the later one.
+-- Returns the permissions that the role lacks on the objects that an error message names. Also checks the schemas on the search path, because
+-- their tables are invisible without USAGE. The order matters, because the caller prefers later rows if several permissions would fix the error.
 WITH words AS (
   SELECT ' ' || regexp_replace(:error, '\W+', ' ', 'g') || ' ' AS text
 ),

@@ -55,7 +55,6 @@ public final class BindingCheck {
   private static final Validator VALIDATOR =
       new SpringValidatorAdapter(Validation.buildDefaultValidatorFactory().getValidator());
 
-  /** The classes that hold settings, each with the prefix of its settings. */
   private static final Map<Class<?>, String> SETTINGS_CLASSES = findSettingsClasses();
 
   private BindingCheck() {}
@@ -135,7 +134,7 @@ public final class BindingCheck {
             text.getLocation().getLine() + 1,
             problem,
             remedy)
-        // Report line 1: Spring gives no position for an empty value or a multi-setting constraint.
+        // Use line 1, as Spring gives no line for an empty value or a rule about several settings.
         : written == null
             ? new Finding(
                 Path.of(topicDir, PropertiesFileCheck.FILE).toString(), 1, problem, remedy)

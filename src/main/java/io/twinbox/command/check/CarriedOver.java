@@ -40,7 +40,7 @@ public record CarriedOver(CamelContext camel) {
     return warnings;
   }
 
-  /** A step that sends an HTTP request, with the steps between the previous request and it. */
+  /** An HTTP step of a route, and the steps that have run since the previous HTTP step. */
   private record Request(ToDefinition step, List<ProcessorDefinition<?>> preparation) {
 
     boolean sets(String header) {
@@ -55,7 +55,7 @@ public record CarriedOver(CamelContext camel) {
           : sets("CamelHttpQuery");
     }
 
-    /** Whether the steps before this request neither read nor replace the previous response. */
+    /** Whether the steps since the last HTTP request neither read nor replace its response body. */
     boolean ignoresBody() {
       return preparation.stream()
           .allMatch(

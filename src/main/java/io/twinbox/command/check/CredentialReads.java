@@ -32,8 +32,8 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
   }
 
   /**
-   * Reports each step that reads the credential header. If the header may hold another value at
-   * that step, such as a message attribute, the finding is a note instead of a warning.
+   * Warns about each step that reads a header which holds a credential. Reports only a note if the
+   * header may hold something else at that step.
    */
   private List<Finding> find(ProcessorDefinition<?> lookup, String header) {
     String name = "header." + header;

@@ -49,8 +49,8 @@ final class DeployedFiles {
   }
 
   /**
-   * Returns the needed files that kustomization.yaml does not list. If it lists no files at all,
-   * the files are deployed in another way, and none counts as missing.
+   * Returns the needed files that kustomization.yaml does not list. Returns none if it lists no
+   * files at all, because they are then deployed in another way.
    */
   private static List<String> missing(Kustomization lists, Path topicDir, List<Path> used) {
     List<Path> deployed =
@@ -67,7 +67,6 @@ final class DeployedFiles {
         .toList();
   }
 
-  /** Returns the files to deploy: those that Twinbox reads by name, and those that routes use. */
   private static List<String> needed(Path topicDir, List<Path> used) {
     return Folders.list(topicDir, "*").stream()
         .filter(Files::isRegularFile)

@@ -66,8 +66,8 @@ public final class FolderCheck {
     try {
       findings.addAll(DeployedFiles.check(topicDir, used));
     } catch (StartupException | YamlEngineException e) {
-      // This is meant to report an invalid kustomization.yaml. Any other error caught here has
-      // already been found above, and distinct() below removes the duplicate.
+      // Report an invalid kustomization.yaml. Other errors repeat an earlier finding, and
+      // distinct() removes them.
       findings.addAll(CamelErrors.findings("kustomization.yaml", e));
     }
     return findings.stream().distinct().toList();

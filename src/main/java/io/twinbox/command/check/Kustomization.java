@@ -33,7 +33,6 @@ public final class Kustomization {
 
   public record Entry(SequenceNode list, ScalarNode item) {
 
-    /** Returns the path of this list item, which is written as PATH or NAME=PATH. */
     public String path() {
       return item.getValue().replaceFirst("^.*=", "");
     }
@@ -82,7 +81,6 @@ public final class Kustomization {
         .toList();
   }
 
-  /** Returns the list "envs" or "literals" of the ConfigMap named "environment". */
   public List<String> environment(String list) {
     return value(root, "configMapGenerator")
         .flatMap(Kustomization::items)
@@ -127,7 +125,6 @@ public final class Kustomization {
     return "%s: added %s".formatted(file, path);
   }
 
-  /** Removes the unwanted entries from a folder's kustomization.yaml, and reports each removal. */
   public static void removeAll(
       Path dir, Function<Kustomization, List<Entry>> unwanted, Consumer<String> changes) {
     for (int i = unwanted.apply(new Kustomization(dir)).size(); i > 0; i--) {
@@ -151,7 +148,7 @@ public final class Kustomization {
     } else if (match(end, "[ \\t]*,[ \\t]*") > end) {
       save(start, match(end, "[ \\t]*,[ \\t]*"), "");
     } else {
-      // Remove the comma before the last item too. A trailing comma is valid YAML, but untidy.
+      // This is the list's last item. Remove the comma before it too, which would look untidy.
       save(text.startsWith(", ", start - 2) ? start - 2 : start, end, "");
     }
     return "%s: removed %s".formatted(file, entry.path());

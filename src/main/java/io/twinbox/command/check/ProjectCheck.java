@@ -81,7 +81,6 @@ public final class ProjectCheck {
     return findings;
   }
 
-  /** Finds other consumers of the topic that send the same idempotency key to the same service. */
   public static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {
     List<String> own = keys(dir).toList();
     String problem = " sends the same idempotency key, so the service may skip one of the requests";

@@ -160,7 +160,7 @@ public final class QueryWarnings {
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
-    // Aggregating an unfiltered table is fine, such as summing all lines of each changed order.
+    // Do not warn if @since filters one table (orders), but the query sums another (order lines).
     Set<String> summed =
         partial.stream()
             .flatMap(use -> names(use.token().inside()))
@@ -178,7 +178,7 @@ public final class QueryWarnings {
     }
   }
 
-  /** Whether the filter keeps or drops all rows of a group together, and never splits a group. */
+  /** Whether the filter keeps or drops each GROUP BY group as a whole. */
   private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
     if (!Use.shareColumn(group, filter.uses)) {
       return false;
@@ -213,7 +213,7 @@ public final class QueryWarnings {
     return call.next() != null && call.next().is("OVER") ? call.next().inside() : null;
   }
 
-  /** Returns the @since conditions that filter a SELECT's input, keyed by table alias. */
+  /** Returns, by table alias, the conditions that filter a SELECT's rows by {@code @since}. */
   private Map<String, Condition> sinceFilters(Select select) {
     Map<String, Condition> filters = sinceFilters.get(select);
     if (filters != null) {
@@ -235,9 +235,9 @@ public final class QueryWarnings {
   }
 
   /**
-   * Records that a subquery's {@code @since} filters also hide rows from the outer query. This is
-   * not assumed for a subquery with GROUP BY, DISTINCT or an aggregate. Such a subquery typically
-   * lists what has changed, such as order ids, and the outer query reads all rows of those orders.
+   * Treats a subquery's {@code @since} filters as filters of the outer query too. Skips subqueries
+   * that group or aggregate: they typically list changed ids, for which the outer query reads all
+   * rows.
    */
   private void inherit(Select source, String alias, Map<String, Condition> filters) {
     if (source != null

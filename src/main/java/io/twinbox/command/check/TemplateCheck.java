@@ -39,10 +39,7 @@ public final class TemplateCheck {
   private final Assignments assignments;
   private final List<Finding> notes = new ArrayList<>();
 
-  /**
-   * The names of the headers and variables that hold JSON, form data or a URL. If values were
-   * inserted into that text and still need escaping, the name is also in {@code unescaped}.
-   */
+  /** The names of the headers and variables that hold JSON, form data or a URL. */
   private final Set<String> structured;
 
   private final Set<String> unescaped;
@@ -91,10 +88,7 @@ public final class TemplateCheck {
     return STRUCTURE.matcher(assignments.outline(value)).find();
   }
 
-  /**
-   * Returns whether the expression builds text, such as a URL or form data, whose inserted values
-   * still need escaping. In JSON and HTML, values are escaped as soon as they are inserted.
-   */
+  /** Excludes JSON and HTML templates, because they escape each value as it is inserted. */
   private boolean isUnescaped(ExpressionDefinition value) {
     String outline = assignments.outline(value);
     return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);
@@ -120,7 +114,7 @@ public final class TemplateCheck {
     }
     for (String function : assignments.functions(value)) {
       List<String> names = Assignments.readBy(function);
-      // Detect a function, such as replace, that inserts a value into a template.
+      // Detect a template that is filled in by a function such as replace(), which escapes nothing.
       boolean fillsIn =
           names.size() > 1
               ? names.stream().anyMatch(structured::contains)

@@ -22,7 +22,7 @@ final class UnconditionalCall {
   private static final Set<String> CONDITIONS = Set.of("choice", "filter", "validate");
   private static final Set<String> END_EARLY = Set.of("stop", "throwException");
 
-  /** Matches a ${...} operand of a Simple condition, or a whole condition in another language. */
+  /** Matches what a route's condition tests: each ${...}, or the whole text if it has none. */
   private static final Pattern TESTED = Pattern.compile("\\$\\{[^{}]*}( != (null|''))?|^[^{]+$");
 
   private UnconditionalCall() {}
@@ -47,8 +47,8 @@ final class UnconditionalCall {
   }
 
   /**
-   * Returns whether a {@code validate} step in call.camel.yaml tests the same value as a condition
-   * in the handler. If the step only compares the value with null, the handler must do the same.
+   * Returns whether the call's {@code validate} step checks a value that the handler's condition
+   * also checks. A null check matches only another null check.
    */
   private static boolean validatesTheSame(
       ProcessorDefinition<?> ofCall, ProcessorDefinition<?> ofHandler) {

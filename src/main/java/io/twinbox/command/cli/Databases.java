@@ -52,7 +52,6 @@ public final class Databases {
         : this;
   }
 
-  /** Returns the database of SPRING_DATASOURCE_URL. */
   public DataSource primary() {
     String url = environment.getProperty("spring.datasource.url");
     if (url == null) {

@@ -15,7 +15,6 @@ public final class DevServer {
           "On your machine: create the throwaway database on this server, such as postgresql://postgres@localhost (default: TWINBOX_DEV_SERVER)")
   private String url;
 
-  /** Returns the server's URL, or null if the embedded PostgreSQL should be used. */
   public String url() {
     return url == null || url.isBlank() ? null : url;
   }

@@ -44,7 +44,6 @@ public final class Help implements Runnable {
     return entries;
   }
 
-  /** Replaces picocli's list of commands. */
   public static void addTo(CommandLine line) {
     UsageMessageSpec usage = line.getCommandSpec().usageMessage();
     usage.sectionKeys(List.of("list")).sectionMap().put("list", unused -> list(line, false));
@@ -61,7 +60,6 @@ public final class Help implements Runnable {
     return ENTRIES.stream().filter(it -> it.name.equals(command.getCommandName())).findFirst();
   }
 
-  /** Returns the example from help.txt, or builds one from the command's required options. */
   private static String example(CommandLine command) {
     String required =
         command.getCommandSpec().options().stream()

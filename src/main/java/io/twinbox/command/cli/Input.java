@@ -24,7 +24,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Parses options, and explains invalid ones in one line. */
 public final class Input {
 
-  /** Matches a value of --step, such as 30d, which is the time range that one query reads. */
   public static final Pattern STEP = Pattern.compile("[1-9]\\d*[smhd]");
 
   /** Accepts PostgreSQL's time formats, so that a command's output can be pasted into an option. */
@@ -43,7 +42,6 @@ public final class Input {
 
   private Input() {}
 
-  /** Replaces an option that the command does not have with its synonym. */
   public static boolean useKnownOptions(
       Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
     arguments.replaceAll(
@@ -91,7 +89,6 @@ public final class Input {
     }
   }
 
-  /** Prints a usage error and how to fix it, and returns the exit code. */
   public static int explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
     String problem = mistake.getMessage();
@@ -114,7 +111,6 @@ public final class Input {
     return CommandLine.ExitCode.USAGE;
   }
 
-  /** Reads options such as {@code --a.b=c}, and refuses any other argument. */
   public static Map<String, String> settings(CommandSpec spec, List<String> arguments) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String argument : arguments) {

@@ -11,7 +11,6 @@ public final class Lines {
 
   private Lines() {}
 
-  /** Prints a text after a label, and breaks it at spaces. */
   public static void wrap(PrintWriter out, String label, String text, int indent) {
     StringBuilder line = new StringBuilder(label);
     String space = "";

@@ -34,10 +34,10 @@ public interface LocalBackends {
    */
   void withRows(Path folder, Consumer<String> notes, Consumer<Map<String, Object>> work);
 
-  /** Compares a folder with the overlays and the Terraform configuration of its project. */
+  /** Checks that the project's Kustomize and Terraform files deploy the folder correctly. */
   List<Finding> checkDeployment(Path folder, Consumer<Finding> warnings);
 
-  /** Reports resources that staging and production share, in the projects of these folders. */
+  /** Reports resources that are shared between environments, such as staging and production. */
   default void checkEnvironments(
       List<Path> folders, Consumer<Object> warnings, Consumer<Object> notes) {}
 

@@ -17,7 +17,6 @@ import picocli.CommandLine.ParseResult;
 /** Connects a command to its project's active {@code twinbox run}, unless a database URL is set. */
 public final class LocalRunSettings {
 
-  /** The names of the Spring property sources that this class adds. */
   static final Set<String> SOURCES = Set.of("local", "run");
 
   private static final String LOOPBACK = "//127.0.0.1:";
@@ -39,7 +38,6 @@ public final class LocalRunSettings {
     }
   }
 
-  /** Finds the local run for the folder arguments, TWINBOX_TOPIC_DIR or the working directory. */
   public void find(ParseResult command) {
     if (local == null
         || command == null
@@ -66,7 +64,7 @@ public final class LocalRunSettings {
                   ? List.of(TopicSettings.folder(environment))
                   : folders));
     } catch (IllegalArgumentException e) {
-      // Most commands need no database, so keep the error until a command asks for one.
+      // No local database was found. Report that later, and only if the command needs one.
       settings.put(MISSING_REASON, e.getMessage());
     }
     sources.getPropertySources().addLast(new MapPropertySource("run", settings));
@@ -81,21 +79,18 @@ public final class LocalRunSettings {
     return urls.get(0);
   }
 
-  /** Throws if {@link #find} has looked for an active {@code twinbox run} and found none. */
   static void require(Environment environment) {
     if (environment.containsProperty(MISSING_REASON)) {
       throw new UnreachableException(environment.getProperty(MISSING_REASON));
     }
   }
 
-  /** Returns the settings for the local run's BigQuery stand-in, or an empty map without one. */
   public Map<String, Object> bigQuery() {
     return settings.isEmpty()
         ? Map.of()
         : local.bigQueryOfRun(new Databases(environment).primary());
   }
 
-  /** Appends the selected topic and the local run's settings to Spring Boot's arguments. */
   public String[] addTo(String[] arguments) {
     Map<String, Object> selected =
         Selector.options(environment) == null

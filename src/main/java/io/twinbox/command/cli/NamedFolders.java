@@ -26,7 +26,6 @@ public final class NamedFolders {
           settings.resolvePlaceholders("${twinbox.source:}"));
     }
 
-    /** Whether this folder defines a topic. The same folder may also define a consumer. */
     boolean isTopic() {
       return !topic.isEmpty()
           && (consumer.isEmpty()
@@ -98,7 +97,6 @@ public final class NamedFolders {
         wanted.consumer());
   }
 
-  /** Returns the folders that have a query.sql and whose topic.name is the given topic. */
   List<Named> queries(String topic) {
     return folders.stream()
         .filter(it -> it.topic.equals(topic) && Folders.hasQuery(it.dir))
@@ -113,7 +111,6 @@ public final class NamedFolders {
     return byFolder.isEmpty() ? byName : byFolder;
   }
 
-  /** Resolves a folder's name to its topic.name. Any other name is returned unchanged. */
   String fullName(String topic) {
     List<Named> found = find(new Selection(topic, null));
     return found.size() == 1 ? found.get(0).topic : topic;
@@ -138,7 +135,6 @@ public final class NamedFolders {
     return Optional.empty();
   }
 
-  /** Returns the --topic or --consumer of the one subfolder that defines the operation, if any. */
   public Optional<Selection> ownerOf(String operation, Path top) {
     List<Path> owners =
         folders.stream()

@@ -22,10 +22,7 @@ public final class Remarks {
   private int warnings;
   private Environment settings;
 
-  /**
-   * Sets the folder that the next findings are about. Its setting twinbox.edition decides whether a
-   * finding of a newer rule is printed as a warning or only as a note.
-   */
+  /** Selects the folder whose twinbox.edition decides if a finding is a warning or a note. */
   public void about(Path folder) {
     settings = TopicSettings.read(folder, Map.of());
   }
@@ -34,15 +31,11 @@ public final class Remarks {
     return warnings;
   }
 
-  /** Stops using the last folder's settings, because the next findings concern the project. */
   public void aboutProject() {
     settings = null;
   }
 
-  /**
-   * Prints a probable mistake as a warning. It is only a note if the rule that found it is not
-   * enforced in the folder's twinbox.edition.
-   */
+  /** Prints a warning, or just a note if the folder's edition does not enforce the rule. */
   public void warn(Object warning) {
     if (warning instanceof Finding finding
         && finding.isNote()
@@ -61,7 +54,6 @@ public final class Remarks {
     spec.commandLine().getOut().println("note: " + note);
   }
 
-  /** Returns the exit code, and resets the count of warnings for the next run. */
   public int exitCode(boolean passed) {
     boolean failsStrictly = passed && strict && warnings > 0;
     if (failsStrictly) {

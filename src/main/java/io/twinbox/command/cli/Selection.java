@@ -15,8 +15,8 @@ public record Selection(String topic, String consumer, String source) {
   private static final String SOURCE = "--source";
 
   /**
-   * A marker on the options that this class adds to a command. It is needed because a command may
-   * define its own option with the same name, such as --source.
+   * Marks the shared options --topic, --consumer and --source. Their names cannot identify them,
+   * because a command may define an unrelated option with the same name.
    */
   private static final String MARK = "selection";
 
@@ -24,7 +24,6 @@ public record Selection(String topic, String consumer, String source) {
     this(topic, consumer, null);
   }
 
-  /** Adds --topic, --consumer and --source, except where the command already has that option. */
   public static void addTo(CommandSpec command, boolean isHidden) {
     for (String name : List.of(TOPIC, CONSUMER, SOURCE)) {
       if (command.findOption(name) == null) {
@@ -75,7 +74,6 @@ public record Selection(String topic, String consumer, String source) {
     return topic == null && consumer == null;
   }
 
-  /** Returns the options as command-line text, quoted for a shell. */
   @Override
   public String toString() {
     return String.join(" ", arguments(Shell::quote));

@@ -32,10 +32,10 @@ public final class Selector {
   private static final Set<String> NEED_FILES =
       Set.of("backfill", "inbox-history", "preview", "produce", "reconcile", "rehearse");
 
-  /** The commands that write message keys. With a wrong key, an event could be applied twice. */
+  /** Commands that need twinbox.consume.key. With a wrong key, an event could be applied twice. */
   private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
 
-  /** The commands that need a query's twinbox.source, which a consumer's settings do not have. */
+  /** The commands that need the setting twinbox.source, which a consumer's folder lacks. */
   private static final Set<String> NEED_SOURCE =
       Set.of(
           "backfill",
@@ -165,9 +165,9 @@ public final class Selector {
   }
 
   /**
-   * Throws if the name in --topic or --consumer could mean either a local folder or a different
-   * topic or consumer in the database. The user may well mean the latter, because Twinbox suggests
-   * commands with names from the database, including old names and those of other projects.
+   * Throws if --topic or --consumer matches both a local folder and a different topic or consumer
+   * in the database. The folder cannot simply win, because users copy Twinbox's suggested commands,
+   * which use the names from the database.
    */
   private void requireNoNamesake(Named folder) throws SQLException {
     String full = nameOf.apply(folder);
@@ -255,10 +255,7 @@ public final class Selector {
     return Path.of(settings.getProperty(START, TopicSettings.folder(settings).toString()));
   }
 
-  /**
-   * Returns whether the selected topic or consumer has no local folder, so that its settings came
-   * from the database. The files in the current folder then do not belong to it.
-   */
+  /** Returns whether the settings came from the database, rather than from a local folder. */
   public static boolean isRecorded(Environment settings) {
     return settings.containsProperty(IS_RECORDED);
   }

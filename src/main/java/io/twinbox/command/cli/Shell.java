@@ -22,10 +22,7 @@ public final class Shell {
 
   private Shell() {}
 
-  /**
-   * Returns the command that starts Twinbox, with the given NAME=VALUE variables. They are set with
-   * {@code env}, so that the command also works after {@code kubectl exec}.
-   */
+  /** Returns Twinbox's command. It sets variables with {@code env} to work in kubectl exec too. */
   public static String program(String... variables) {
     return (variables.length == 0 ? "" : "env " + String.join(" ", variables) + " ")
         + start(path -> path);
@@ -36,7 +33,7 @@ public final class Shell {
     return inSameFolder(settings, variables) + options(settings);
   }
 
-  /** Returns a command prefix that selects the folder, given the current environment variables. */
+  /** Returns the start of a shell command that runs Twinbox for the given folder. */
   public static String program(Environment settings, Path folder, NamedFolders project) {
     Optional<Selection> option = project.optionFor(folder);
     return Folders.isSame(folder, TopicSettings.folder(settings))
@@ -45,14 +42,14 @@ public final class Shell {
         : option.map(it -> program() + " " + it).orElse(inFolder(folder));
   }
 
-  /** Returns a command prefix with the current command's TWINBOX_TOPIC_DIR. */
+  /** Returns the start of a command line that runs Twinbox in the same folder as this command. */
   public static String inSameFolder(Environment settings, String... variables) {
     Path start = Selector.start(settings);
     boolean isDefault = Folders.isSame(start, HERE) || (LAUNCHER != null && start.equals(IN_IMAGE));
     return isDefault ? program(variables) : inFolder(start, variables);
   }
 
-  /** Returns a command prefix with the current command's --topic and --consumer. */
+  /** Returns the start of a command to suggest, with the current --topic and --consumer. */
   public static String sameSelection(Environment settings) {
     return program() + options(settings);
   }

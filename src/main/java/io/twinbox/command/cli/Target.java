@@ -90,7 +90,7 @@ public record Target(String operation, Side side, String name) {
               .query(Boolean.class)
               .single();
     } catch (BadSqlGrammarException e) {
-      // A read-only user cannot run this check, so skip it.
+      // A read-only database user may not query this, so assume that the topic or consumer has run.
       return false;
     }
   }

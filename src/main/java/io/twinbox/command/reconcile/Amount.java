@@ -36,7 +36,6 @@ public record Amount(
     return amount == null ? 0 : Math.max(0, amount.stripTrailingZeros().scale());
   }
 
-  /** Returns the ledger's amount minus the expected amount. */
   public BigDecimal difference() {
     return Objects.requireNonNullElse(postgres, BigDecimal.ZERO)
         .subtract(Objects.requireNonNullElse(bigQuery, BigDecimal.ZERO));

@@ -32,7 +32,6 @@ public record Balance(
     }
   }
 
-  /** Returns the fields for --json and the table reconcile_result, without the differences. */
   public Map<String, Object> summary() {
     Map<String, Object> summary = new LinkedHashMap<>();
     summary.put("name", name);

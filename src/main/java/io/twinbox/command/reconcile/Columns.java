@@ -33,7 +33,6 @@ record Columns(List<String> groups, List<String> totals) {
     }
   }
 
-  /** Returns the columns of the two totals queries, or throws if they cannot be compared. */
   static Columns of(TotalsFiles pair, List<Column> expected, List<Column> postgres) {
     Set<String> others = validNames(pair.postgres(), postgres);
     List<Column> compared = new ArrayList<>(expected);

@@ -88,7 +88,6 @@ public final class Comparison {
     }
   }
 
-  /** Writes a CSV line for each sum in the row, with the grouping values as an array literal. */
   private void write(Object[] row, List<Column> columns, OutputStream table) {
     Object watermark = "";
     StringJoiner names = new StringJoiner(",", "\"{", "}\"");
@@ -172,7 +171,7 @@ public final class Comparison {
     return differing;
   }
 
-  /** Whether either query returned a non-zero amount. A zero may just be a sum over no rows. */
+  /** Whether the source or the ledger has a non-zero total. Zero may just mean no rows. */
   boolean hasAmounts() {
     return hasAmounts;
   }

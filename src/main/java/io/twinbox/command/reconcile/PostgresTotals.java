@@ -80,7 +80,7 @@ final class PostgresTotals {
     return !values.isEmpty();
   }
 
-  /** Runs the query, and inserts its sums into the column {@code side} of twinbox_amount. */
+  /** Runs the query, and saves its sums in twinbox_amount. {@code side} names the column. */
   void load(Columns order, String side) {
     String names = order.groups().stream().map(this::groupValue).collect(joining(", "));
     String totals =
@@ -97,10 +97,7 @@ final class PostgresTotals {
     explained(() -> jdbc.update(insert, values.toArray()));
   }
 
-  /**
-   * Returns SQL that converts a GROUP BY column to text in a standard form. The number 1.0 becomes
-   * "1", and a timestamp at midnight UTC becomes just its date.
-   */
+  /** Returns SQL that normalises a group's value: 1.0 becomes "1", and midnight UTC just a date. */
   private String groupValue(String name) {
     String text =
         switch (column(name).type()) {

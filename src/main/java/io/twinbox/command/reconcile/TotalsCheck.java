@@ -27,7 +27,6 @@ public final class TotalsCheck {
     }
   }
 
-  /** Throws if a PostgreSQL totals query is not valid for the tables on this connection. */
   public void parseInPostgres(Connection tables) {
     postgres = columns(pair.postgres(), tables);
     Columns.of(pair, pair.isInPostgres() ? columns(pair.expected(), tables) : postgres, postgres);

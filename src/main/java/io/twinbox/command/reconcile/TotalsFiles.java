@@ -22,7 +22,6 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
         .toList();
   }
 
-  /** Returns the file whose query computes the expected totals. */
   public Path expected() {
     return folder.resolve(name + (isInPostgres ? ".totals.expected.sql" : ".totals.bigquery.sql"));
   }
@@ -31,7 +30,6 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
     return folder.resolve(name + ".totals.postgres.sql");
   }
 
-  /** Finds the mistakes that can be found without running the statements. */
   public List<Finding> check() {
     String existing = (Files.exists(expected()) ? expected() : postgres()).toString();
     if (!Folders.hasHandler(folder)) {

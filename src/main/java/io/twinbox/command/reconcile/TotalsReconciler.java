@@ -38,7 +38,7 @@ public final class TotalsReconciler {
   private Instant until;
   private long bytesBilled;
 
-  /** Creates temporary tables on {@code inbox}, which keep the differences until it is closed. */
+  /** Creates temporary tables for the results, which last until {@code inbox} is closed. */
   public TotalsReconciler(
       Environment settings, Connection inbox, Settlement settled, Consumer<String> report) {
     this.settings = settings;
@@ -55,7 +55,6 @@ public final class TotalsReconciler {
     return new NamedParameterJdbcTemplate(jdbc);
   }
 
-  /** Returns how many bytes the next query may be billed for. */
   public long limit() {
     long leftToday =
         settings.getRequiredProperty(DAILY_LIMIT, Long.class)
@@ -114,9 +113,8 @@ public final class TotalsReconciler {
   }
 
   /**
-   * Records the result of the nightly reconcile for a folder that compares only events, and no
-   * amounts. A result is normally named after the queries that sum the amounts, so here its name is
-   * empty.
+   * Records the result of a nightly {@code reconcile} that compared only events. A result is
+   * normally named after its totals queries, so this one has an empty name.
    */
   public void recordEvents(Result result, String reason, Instant end) {
     String name = TopicSettings.reconciledAs(settings);
@@ -128,7 +126,6 @@ public final class TotalsReconciler {
     }
   }
 
-  /** Returns the error's message. Rethrows a database outage, which is not a result to record. */
   public static String describe(RuntimeException e) {
     if (SqlState.isTransient(e)) {
       throw e;
@@ -179,9 +176,8 @@ public final class TotalsReconciler {
 
   private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
     boolean differs = amounts.differing() > 0;
-    // Equal totals also count as final if no events are being processed. No source row can be
-    // waiting to be read, because it would count only in the source's total, and the two totals
-    // would differ.
+    // Matching totals are also final if no events are in flight. Any source row that had not been
+    // read yet would have made the totals differ.
     boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
     if (amounts.hasNaN) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";

@@ -43,9 +43,8 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final int BATCH_SIZE = 200;
 
   /**
-   * Limits memory use when the service's CSV export has idempotency keys that the consumer does not
-   * know. At most this many are looked up in the outbox. Any further keys stay unknown, and while
-   * there are unknown keys, the option --others=make does not make any calls.
+   * To limit memory use, at most this many unrecognised idempotency keys from the CSV export are
+   * looked up in the outbox. If there are more, {@code --others=make} makes no calls.
    */
   private static final int MAX_UNKNOWN_KEYS = 200_000;
 

@@ -56,7 +56,6 @@ final class CsvReader {
     forgetSeparator();
   }
 
-  /** Resets separator detection: the next comma, semicolon, tab or bar becomes the separator. */
   void forgetSeparator() {
     separators = ",;\t|";
   }

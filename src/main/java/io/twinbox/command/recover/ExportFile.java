@@ -36,8 +36,8 @@ final class ExportFile {
       titles.add(row);
       csv.forgetSeparator();
     }
-    // The first rows looked like a title. If no header row follows them, treat them as data after
-    // all. Each data row stands for a call that was made, so dropping one would repeat that call.
+    // The rows skipped above are a title only if a header row follows. Otherwise read them as data,
+    // because a call that is missing from the export would be made a second time.
     if (row == null || !export.readHeader(row)) {
       titles.forEach(title -> calls.accept(export.call(title)));
     }

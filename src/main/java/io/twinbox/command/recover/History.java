@@ -91,12 +91,10 @@ final class History {
         statement("count"), parameters, new DataClassRowMapper<>(Counts.class));
   }
 
-  /** Adds the unpublished events to the list. The consumer will receive them from Pub/Sub. */
   void listUnpublished() {
     jdbc.update(statement("list-unpublished"), parameters);
   }
 
-  /** Decides which of the listed events are from before --calls-from. */
   Doubts date() {
     jdbc.update(statement("date-events"), parameters);
     return jdbc.queryForObject(
@@ -104,8 +102,8 @@ final class History {
   }
 
   /**
-   * Sets the BigQuery query ({@code source}) whose rows will tell when each event happened. Returns
-   * the earliest row timestamp that the command {@code produce} may still read with that query.
+   * Selects the BigQuery query ({@code source}) whose row timestamps give the age of past events.
+   * Returns the earliest timestamp that {@code produce} may still read with that query.
    */
   Instant beginDating(String source, String produceFrom) {
     parameters.addValue("query_source", source).addValue("produce_from", produceFrom);
@@ -123,7 +121,6 @@ final class History {
     outbox.setAutoCommit(true);
   }
 
-  /** Stores a page of the BigQuery query's rows, which is given as one array per column. */
   void addRows(String source, Map<String, Object> columns) {
     jdbc.update(
         statement("add-rows"),

@@ -148,8 +148,8 @@ public final class HistoryCommand implements Callable<Integer> {
           .printf(
               "The subscription %s must exist already. The consumer never receives events that are published before its subscription exists.%n",
               environment.getProperty("subscription.name"));
-      // If the consumer calls an external service, even a dry run stores the events, and later
-      // rolls back. It needs the stored events to report how many calls they would cause.
+      // If the consumer calls an external service, the command reports how many calls the events
+      // would cause. That needs stored events, so even a dry run stores them, then rolls back.
       if (copy.commits() || calls) {
         HistoryInbox target = new HistoryInbox(toInbox, parameters);
         long stored = store(history, counts, target);
@@ -200,8 +200,8 @@ public final class HistoryCommand implements Callable<Integer> {
     // timestamp, which is earlier. So start reading one day before --from.
     Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
     if (takesOver) {
-      // Go back to the oldest row that the command `produce` may read. Even a row from long before
-      // --from may have become an event only recently, or may still become one.
+      // Read BigQuery from the same start time as `produce`, because a row that is much older than
+      // --from may still have its event published after --from.
       Instant start =
           history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
       since = start.isBefore(since) ? start : since;
@@ -217,7 +217,6 @@ public final class HistoryCommand implements Callable<Integer> {
             page -> history.addRows(source, page));
   }
 
-  /** Throws if the new consumer could repeat a call that the system it replaces has made. */
   private void requireCertainty(Doubts doubts, boolean hasQuery) {
     if (doubts.undated() > 0) {
       throw new IllegalStateException(

@@ -38,8 +38,8 @@ final class HistoryInbox {
   }
 
   /**
-   * Stores a batch of past events, and returns how many were stored. Unpublished events will arrive
-   * through Pub/Sub, so for those it only records which ones must not call the external service.
+   * Stores a batch of past events for the consumer, and returns how many were stored. An
+   * unpublished event will arrive through Pub/Sub, so this only records whether to skip its call.
    */
   long add(Batch batch, boolean isPublished) {
     jdbc.update(

@@ -38,7 +38,7 @@ final class LostEvents {
   private final MapSqlParameterSource parameters;
   private final Heartbeat report;
 
-  /** Expects an open transaction on {@code inbox}, and the consumer's settings as parameters. */
+  /** Requires an open transaction on {@code inbox}. {@code parameters} are consumer settings. */
   LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, Heartbeat report) {
     this.inbox = inbox;
     this.parameters = parameters;
@@ -68,7 +68,6 @@ final class LostEvents {
     return stored;
   }
 
-  /** Returns the subscription's retention, which limits how old an undelivered message can be. */
   private Duration retention() {
     return Duration.ofDays(
         inbox.jdbc().queryForObject(statement("retention"), parameters, Long.class));

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The next steps that {@code restore} prints. Its commands work in a shell and in kubectl exec. */
+/** The next steps that {@code restore} suggests, as commands for a shell or kubectl exec. */
 final class RestoreAdvice {
 
   private static final String PROGRAM = Shell.program();
@@ -43,7 +43,7 @@ final class RestoreAdvice {
             .formatted(PROGRAM, options, commit));
   }
 
-  /** Adds the commands that restore and resume a consumer, and also returns them as one line. */
+  /** Advises the commands that restore and resume a consumer. Returns them as one shell line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
     String program =
         programFor(consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox());
@@ -105,11 +105,8 @@ final class RestoreAdvice {
   }
 
   /**
-   * Returns the beginning of a suggested Twinbox command line.
-   *
-   * @param consumer the value for --consumer, or null to omit that option
-   * @param isWithOutbox whether the consumer's inbox is in the outbox's database. If so, the
-   *     command line clears the variable that points to a separate inbox database
+   * Returns the start of a command line to suggest to the operator. {@code consumer} may be null.
+   * {@code isWithOutbox} means that the inbox is in the outbox's database.
    */
   private static String programFor(Object consumer, boolean isWithOutbox) {
     return Shell.program(variables(isWithOutbox))

@@ -67,8 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
     RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
-      // List the outbox's database first, so that it is committed first. It marks the events whose
-      // calls may already have been made, and a consumer must not resume before that.
+      // The outbox's database must commit first. Its transaction marks the events whose external
+      // calls may already have been made, and consumers must not resume without those marks.
       List<RestoredDatabase> both = outbox == null ? List.of(inbox) : List.of(outbox, inbox);
       RestoredDatabase named = backup == null ? null : side == Side.outbox ? both.get(0) : inbox;
       List<RestoredDatabase> held =
@@ -115,7 +115,6 @@ public final class RestoreCommand implements Callable<Integer> {
     database.begin();
   }
 
-  /** Prints why the database is on hold, and begins the restore transaction if that is safe. */
   private void begin(RestoredDatabase database, String name, Instant given)
       throws SQLException, InterruptedException {
     Hold hold = database.hold();
@@ -162,7 +161,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws SQLException, IOException {
     for (RestoredDatabase database : held) {
       for (RecordedConsumer consumer : RecordedConsumer.in(database)) {
-        // Skip a consumer whose hold the command inbox-restore has already ended.
+        // Skip a consumer that has already been recovered with the command `inbox-restore`.
         if (database.hold() == null || database.holds(consumer.name())) {
           restore(consumer, database, database == both.get(0) ? null : both.get(0), advice);
         }

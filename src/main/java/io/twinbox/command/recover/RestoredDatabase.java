@@ -34,9 +34,8 @@ final class RestoredDatabase implements AutoCloseable {
   private Instant until;
 
   /**
-   * The end of the period in which calls may have been made that the restored database has no
-   * record of. {@link #commit} moves it forward to the time of the commit. It is null if the
-   * operator gave a fixed end with --stopped.
+   * The time until which external calls may be missing from the restored database. {@link #commit}
+   * extends it to the commit time. Null if the operator fixed that time with --stopped.
    */
   private Instant doubtUntil;
 
@@ -50,7 +49,6 @@ final class RestoredDatabase implements AutoCloseable {
     check(null);
   }
 
-  /** Connects to the outbox's database, or returns null if the inbox is in the same database. */
   static RestoredDatabase outboxIfSeparate(Databases databases) throws SQLException {
     if (!databases.hasSeparateInbox()) {
       return null;
@@ -65,8 +63,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the database whose outbox has the topic, or null. Both this database and {@code other}
-   * (if not null) are searched, because a handler emits events in its consumer's database.
+   * Returns this database or {@code other} (which may be null), whichever has the topic's outbox,
+   * or else null. A consumer's database can have it too, because handlers emit their events there.
    */
   RestoredDatabase findOutbox(String topic, RestoredDatabase other) {
     for (String test :
@@ -129,9 +127,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Begins the restore transaction. Records that calls may have been made between the backup and
-   * {@code stopped} (null means now), although this database has no record of them. Also marks the
-   * events in the outbox that those calls may belong to.
+   * Begins the transaction of the command {@code restore}, and records the period that was lost:
+   * from the backup until {@code stopped} (null means now). Calls to external services in that
+   * period have left no record, so the outbox events that may have caused them are marked.
    */
   void begin(Instant given, Instant stopped) throws SQLException {
     begin();
@@ -185,8 +183,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Ends the hold for a consumer, or for all consumers if null. Call this last, because it blocks
-   * the heartbeats of processes until the transaction ends.
+   * Lets a consumer (or all, if null) resume work after a restore. Call this last in the
+   * transaction, because its lock blocks the heartbeats of running processes.
    */
   void endHold(String consumer, Object reason) {
     if (hold != null) {
@@ -199,9 +197,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Commits the restore. The restore records a period in which calls may have been made without a
-   * trace in this database. That period must last until the commit, whose exact time is not known
-   * in advance. So the first commit sets its end a minute ahead, and a second commit corrects it.
+   * Commits the restore, and records the commit time as the end of the period in which external
+   * calls may have gone unrecorded. That time is not known in advance, so a first commit stores a
+   * time one minute ahead, and a second commit corrects it.
    */
   void commit() throws SQLException {
     for (Duration margin : List.of(Duration.ofMinutes(1), Duration.ZERO)) {

@@ -1,6 +1,5 @@
 package io.twinbox.command.recover;
 
-import io.twinbox.produce.Pages;
 import io.twinbox.produce.Progress;
 import io.twinbox.produce.QueryJob;
 import io.twinbox.produce.QueryRunner;
@@ -25,10 +24,7 @@ public final class SourceRows {
   private final long maxBytesBilled;
   private final Consumer<String> report;
 
-  /**
-   * Prepares the query. A long time range may be read with several BigQuery jobs, and {@code
-   * maxBytesBilled} limits each job, not their total.
-   */
+  /** Prepares the query. {@code maxBytesBilled} limits each BigQuery job, not their total. */
   public SourceRows(
       Environment environment, Path file, long maxBytesBilled, Consumer<String> report) {
     this.runner = new QueryRunner(environment, READ_LESS);
@@ -37,7 +33,7 @@ public final class SourceRows {
     this.report = report;
   }
 
-  /** Reads the rows as {@link Pages}. Each query covers one {@code step}, or all rows if null. */
+  /** Reads the rows with one query per time {@code step}, or a single query if it is null. */
   public void read(Instant from, Duration step, Consumer<Map<String, Object>> pages)
       throws InterruptedException {
     Instant since = from;

@@ -32,7 +32,6 @@ final class Deliveries {
   private final List<String> rejections = new ArrayList<>();
   private final List<String> wrongRequests = new ArrayList<>();
 
-  /** The message keys of the events that have been applied. */
   private final Set<String> inbox = new HashSet<>();
 
   /** Notes about events that were skipped as duplicates. They are shown only if the test fails. */
@@ -62,7 +61,6 @@ final class Deliveries {
     }
   }
 
-  /** Returns a message for each unexpected rejection and each HTTP request that does not match. */
   List<String> mistakes() {
     List<String> mistakes = new ArrayList<>(rejections);
     if (test.containsKey("error")) {
@@ -99,8 +97,8 @@ final class Deliveries {
       String key = handler.key(event);
       if (inbox.contains(key)) {
         duplicates.add(file.at(source, DUPLICATE.formatted(key)));
-        // A duplicate event sends no HTTP request, so fail if the test expects one for this very
-        // event. Ignore a `request` at the test's top level, which describes the first event.
+        // A duplicate event causes no HTTP request, so fail if the YAML test expects one for it. A
+        // `request` at the top level of the test does not count, as it is about the first event.
         if (!source.equals(test) && source.get("request") != null) {
           return !wrongRequests.addAll(compare(request, List.of()));
         }
@@ -147,7 +145,6 @@ final class Deliveries {
         Objects.toString(body, ""));
   }
 
-  /** Compares the requests that were sent with one expected request, or with a list of them. */
   private List<String> compare(Object expected, List<Request> requests) {
     List<?> parts = expected instanceof List<?> list ? list : List.of(expected);
     Set<String> headers = new HashSet<>();

@@ -153,7 +153,6 @@ public final class GivenRows {
         message.substring(0, table.end()) + ". " + remedy.formatted(name), failure);
   }
 
-  /** Returns a warning for each `given` table that matches no table in the query, or several. */
   List<String> mismatches(Map<String, List<?>> given) {
     List<String> mismatches = new ArrayList<>();
     for (String name : Maps.filterValues(given, rows -> !rows.isEmpty()).keySet()) {

@@ -30,7 +30,6 @@ import java.util.stream.StreamSupport;
 /** Builds the subqueries that replace BigQuery tables in a test, from the folder's schema files. */
 final class GivenTables {
 
-  /** The types that schema files and SQL name differently. */
   private static final Map<String, String> SQL_TYPES =
       Map.of("INTEGER", "INT64", "FLOAT", "FLOAT64", "BOOLEAN", "BOOL", "STRUCT", "RECORD");
 
@@ -38,7 +37,7 @@ final class GivenTables {
 
   private static final Pattern CONDITIONS = Pattern.compile("(?i)\\b(?:WHERE|AND|OR|ON)\\b");
 
-  /** The name of a hidden field in a test row, which holds the default for omitted timestamps. */
+  /** A hidden field in each test row. It holds the time to use for timestamps the row omits. */
   private static final String ARRIVAL = "twinbox arrival";
 
   /** Notes about nested fields that appear in the test's rows, but not in the table's schema. */
@@ -63,14 +62,12 @@ final class GivenTables {
             .collect(Collectors.joining(" "));
   }
 
-  /** Returns the tables that have a schema file. */
   List<String> names() {
     return Folders.list(topicDir, "*.schema.json").stream()
         .map(file -> Folders.name(file).replace(".schema.json", ""))
         .toList();
   }
 
-  /** Returns the rows of each table in a test's `given` or `replace`. Rejects unknown columns. */
   Map<String, List<?>> rows(TestFile file, Object given) {
     Map<String, List<?>> tables = new LinkedHashMap<>();
     for (Map.Entry<String, Object> table : file.map(given).entrySet()) {
@@ -110,7 +107,6 @@ final class GivenTables {
     return named;
   }
 
-  /** Returns the columns of a table as in BigQuery's schema files, by name. */
   Map<String, JsonNode> columns(String table) {
     String schema = Objects.requireNonNullElse(TableName.of(table).schemaIn(names(), read), table);
     Path file = topicDir.resolve(schema + ".schema.json");
@@ -240,7 +236,7 @@ final class GivenTables {
           default -> "0";
         };
     String filled = "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);
-    // Keep a test's explicit null. Only PARSE_JSON can tell it from an omitted value.
+    // Fill in only omitted columns, not explicit nulls. Telling them apart needs PARSE_JSON.
     return mode.equals("REQUIRED")
         ? filled
         : "IF(JSON_QUERY(PARSE_JSON(%s, wide_number_mode => 'round'), '%s') IS NULL, %s, %s)"

@@ -46,7 +46,6 @@ final class HandlerRunner implements AutoCloseable {
     folder.startWithCamel();
   }
 
-  /** Adds a route that runs the handler in a transaction, as in production but with no inbox. */
   private void addApply() {
     camel.getRegistry().bind("transactionManager", new SavepointTransactions(database));
     try {
@@ -76,7 +75,6 @@ final class HandlerRunner implements AutoCloseable {
     return keys.withKey(message.build(), (String) event.get("key"));
   }
 
-  /** Returns the event's stored message key, or computes the key. Throws if there is none. */
   String key(Map<String, Object> event) {
     String key = event.get("key") instanceof String stored ? stored : keys.of(message(event));
     if (key == null) {
@@ -89,12 +87,7 @@ final class HandlerRunner implements AutoCloseable {
     return call != null;
   }
 
-  /**
-   * Runs call.camel.yaml, and returns the response that the handler gets.
-   *
-   * @param response the service's response
-   * @param requests collects the requests that the route sends
-   */
+  /** Runs call.camel.yaml against a fake response, and returns what the handler would receive. */
   String call(
       Map<String, Object> event, TestedCall.Response response, List<TestedCall.Request> requests) {
     try {
@@ -148,8 +141,8 @@ final class HandlerRunner implements AutoCloseable {
       if (requests.isEmpty()) {
         throw e;
       }
-      // The route failed after it had sent a request. Ignore that, because the route may need
-      // several different responses, and this test defines at most one.
+      // Ignore a failure after the first request. The test supplies only one stub response, which
+      // may not suit every request of the route.
       return Objects.toString(response, "{}");
     }
   }

@@ -12,7 +12,6 @@ public final class JUnitReport {
 
   private JUnitReport() {}
 
-  /** Writes the results as JUnit XML, with one test suite for each folder. */
   public static void write(Path file, Map<Path, List<Result>> folders) throws IOException {
     StringBuilder xml =
         new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
@@ -48,7 +47,6 @@ public final class JUnitReport {
         .formatted(escape(folder), escape(result.test()), outcome);
   }
 
-  /** Escapes text, and replaces the control characters that XML cannot represent with "?". */
   private static String escape(Object text) {
     return HtmlUtils.htmlEscape(text.toString(), "UTF-8")
         .replaceAll("[\\p{Cc}\\p{Cs}\\uFFFE\\uFFFF&&[^\\t\\n]]", "?");

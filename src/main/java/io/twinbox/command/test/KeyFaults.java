@@ -40,10 +40,7 @@ final class KeyFaults {
       "reading the same rows again%s gives the event_key %s another payload, which would not be emitted. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
           + " Compute a sum from all of its rows, not only those after @since";
 
-  /**
-   * How far the clock is advanced to find event keys that depend on the current time. It changes
-   * every part of the time, from the day down to the microsecond.
-   */
+  /** A clock shift that changes every time field, to expose event keys that depend on the time. */
   private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
 
   private static final int MAX_EXAMPLES = 3;
@@ -53,22 +50,19 @@ final class KeyFaults {
   private final TestFile file;
 
   /**
-   * The payloads that the query has returned so far for each event key. Repeats of the query are
-   * compared with them. A key with several payloads needs no check here, because that is detected
-   * when the events are written to the outbox.
+   * The payloads seen so far for each event key, to compare with later runs of the query.
+   * Conflicting payloads for one key are detected elsewhere, when they reach the outbox.
    */
   private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
   private final Set<String> reportedKeys = new HashSet<>();
 
-  /** The error messages found so far, grouped by the kind of fault. */
   private final Map<String, List<String>> faults = new LinkedHashMap<>();
 
   KeyFaults(TestFile file) {
     this.file = file;
   }
 
-  /** Returns error messages about unstable event keys and payloads, only a few for each problem. */
   List<String> all() {
     return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
@@ -104,7 +98,8 @@ final class KeyFaults {
   }
 
   /**
-   * Reruns the query on the same tables, now and at later times, to find unstable keys or payloads.
+   * Reruns the query on unchanged tables, with the same clock and with a later clock, to find event
+   * keys or payloads that differ between runs.
    *
    * @param rows the rows that the query has just returned
    * @param next the inputs that the next run of produce would have
@@ -123,9 +118,9 @@ final class KeyFaults {
     if (!query.usesClock() || faults.containsKey(NEW_KEY)) {
       return;
     }
-    // A query may rightly find new events at a later time, for example once a month has ended. So
-    // report a new event key only if it seems to replace an old key that has disappeared. That is
-    // assumed if the clock is still in the same minute, or if both keys have the same payload.
+    // Detect event keys that depend on the clock, by rerunning the query with a later time. A new
+    // key alone proves nothing, as new events can fall due. Report it only if an old key has also
+    // vanished, either within the same minute or with the same payload.
     Instant now = next.now() == null ? Instant.now() : next.now();
     Instant endOfMinute = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).minusNanos(1000);
     for (Instant time : List.of(endOfMinute, now.plus(NEXT_DAY))) {

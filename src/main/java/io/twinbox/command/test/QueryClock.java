@@ -21,10 +21,7 @@ final class QueryClock {
 
   private QueryClock() {}
 
-  /**
-   * Replaces CURRENT_DATE and similar functions with the query parameter that holds the test's
-   * time. The rest of the SQL stays at the same line and column.
-   */
+  /** Replaces CURRENT_DATE and the like with the test's time, keeping line and column numbers. */
   static String set(String sql) {
     SqlText text = new SqlText(sql, SqlText.Dialect.BIGQUERY);
     StringBuilder result = new StringBuilder();

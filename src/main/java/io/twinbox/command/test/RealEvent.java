@@ -29,7 +29,6 @@ public final class RealEvent {
 
   private RealEvent() {}
 
-  /** Returns a YAML test for the outbox event, or the failed message, that has this id. */
   public static String asTest(String id, DataSource database, Environment settings) {
     List<String> keyParts = KeyProperties.of(settings).parts();
     List<Map<String, Object>> found =
@@ -56,10 +55,6 @@ public final class RealEvent {
         + new Dump(YAML).dumpToString(List.of(test)).indent(-2);
   }
 
-  /**
-   * Converts JSON to maps and lists, so that the generated test shows it as YAML. Other text and
-   * binary data are not converted.
-   */
   private static Object readable(Object value) {
     if (value instanceof byte[] bytes) {
       if (!Utf8.isWellFormed(bytes)) {

@@ -43,20 +43,11 @@ public final class Rehearsal {
   /** The events that could not be compared, grouped by the reason. */
   private final Map<String, List<String>> skipped = new TreeMap<>();
 
-  /**
-   * The outcome of running a handler on one event.
-   *
-   * @param key the event's message key, or null
-   * @param rejection why the handler rejected the event, or null
-   * @param tables the rows that the handler wrote, by table
-   */
+  /** A handler's result for one event. The message key and the rejection reason may be null. */
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
 
-  /**
-   * The differences between the results of the deployed and the edited handler for one event.
-   * {@code isFixed} means that only the deployed handler rejects the event.
-   */
+  /** How editing the handler changes an event's result. Fixed means no longer rejected. */
   private record Differences(List<String> lines, boolean isFixed) {
     static final Differences NONE = new Differences(List.of(), false);
   }
@@ -66,7 +57,6 @@ public final class Rehearsal {
     this.edited = edited;
   }
 
-  /** Runs the deployed and the edited handler on recent events, and prints the differences. */
   public static Verdict run(
       Path todaysFolder, Path editedFolder, DataSource server, int last, Consumer<String> out)
       throws Exception {
@@ -119,7 +109,6 @@ public final class Rehearsal {
         : "%d of %d events have a different effect".formatted(different, compared);
   }
 
-  /** Runs the edited handler on each dead letter, and prints how many pass and why others fail. */
   private void tryDeadLetters(List<Map<String, Object>> letters, Consumer<String> out) {
     if (letters.isEmpty()) {
       return;
@@ -194,8 +183,8 @@ public final class Rehearsal {
           "has the message key %s instead of %s, so it could be applied again"
               .formatted(after.key, before.key));
     }
-    // An event counts as fixed if only the deployed handler rejects it. Just a few fixed events are
-    // printed, so exclude an event whose message key has changed: the user must always see that.
+    // "Fixed" means that the edited handler accepts an event that the deployed one rejects. The
+    // report omits most fixed events, so one with a changed message key must not count as fixed.
     boolean isFixed = before.rejection != null && differences.isEmpty();
     if (before.rejection != null) {
       differences.add("is no longer rejected: " + before.rejection);
@@ -226,7 +215,7 @@ public final class Rehearsal {
     reasons.computeIfAbsent(reason, r -> new ArrayList<>()).add(event.get("id") + detail);
   }
 
-  /** Applies an event twice, and leaves out values that differ each time, such as timestamps. */
+  /** Runs the handler twice to find and ignore values that vary per run, such as timestamps. */
   private static Effect effect(HandlerRunner handler, Map<String, Object> event) {
     Effect effect = handler.database.undo(() -> apply(handler, event));
     Effect again = handler.database.undo(() -> apply(handler, event));

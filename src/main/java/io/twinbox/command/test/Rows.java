@@ -37,7 +37,6 @@ final class Rows {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  /** Matches strings that need quotes in the output, such as "null", "true" or "12". */
   private static final Pattern AMBIGUOUS =
       Pattern.compile("(?s)|null|true|false|absent|\\{}|-?[\\d.]+|[\"\\s].*|.*\\s");
 
@@ -47,7 +46,6 @@ final class Rows {
     return value instanceof String text ? text : JSON.valueToTree(value).toString();
   }
 
-  /** Parses JSON, or returns the text as a string node if it is not valid JSON. */
   static JsonNode read(String text) {
     try {
       return JSON.readValue(text, JsonNode.class);
@@ -56,7 +54,6 @@ final class Rows {
     }
   }
 
-  /** Reads a row in which columns may hold JSON documents as strings. */
   static Map<String, String> parse(String json, String... untyped) {
     ObjectNode row = (ObjectNode) read(json);
     for (Map.Entry<String, JsonNode> column : row.properties()) {
@@ -164,7 +161,6 @@ final class Rows {
     return Maps.filterEntries(wanted, found.entrySet()::contains);
   }
 
-  /** Returns the columns that differ. A null in {@code wanted} requires the column to be absent. */
   private static Stream<String> differing(Map<String, String> wanted, Map<String, String> found) {
     return wanted.keySet().stream()
         .filter(name -> !Objects.equals(wanted.get(name), found.get(name)));

@@ -41,7 +41,6 @@ final class Runs {
 
   private static final String READ = "this run read from %s on. Rows returned: %d";
 
-  /** The format of a run's time: a date, with an optional time of day and an optional offset. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
           .appendPattern("uuuu-MM-dd['T'")
@@ -62,7 +61,6 @@ final class Runs {
   private final Set<String> mismatches = new LinkedHashSet<>();
   private final List<String> log = new ArrayList<>();
 
-  /** Reads a test's `runs`. {@code folder} holds query.sql and the settings for produce. */
   Runs(TestFile file, Map<String, Object> test, Path folder, String topic, Environment settings) {
     this.file = file;
     query = new GivenRows(folder, settings);
@@ -75,8 +73,7 @@ final class Runs {
     set("properties:twinbox.produce.until", "");
     set("properties:twinbox.produce.step", "");
     set("properties:topic.name", topic);
-    // `produce` locks the source that it runs for. Give the test its own source name, so that it
-    // cannot block a real run.
+    // `produce` takes a lock per source name. Use a separate name, so as not to block a real run.
     set("properties:twinbox.source", "twinbox-test");
     set("variable.bytesBilled", 0L);
     set("variable.run[run_id]", null);
@@ -128,7 +125,6 @@ final class Runs {
     }
   }
 
-  /** Fills the outbox with the events of all runs. */
   void produce(Sandbox database, KeyFaults faults) {
     Map<String, Object> next = database.jdbc.queryForMap(START, parameters);
     for (Run run : runs) {
@@ -192,10 +188,6 @@ final class Runs {
     parameters.put(parameter.replaceAll("\\W", "_"), value);
   }
 
-  /**
-   * Reads an SQL file of {@code produce}, and converts its parameters from Camel's syntax to
-   * Spring's.
-   */
   private static String statement(String name) {
     return CAMEL_PARAMETER
         .matcher(SqlResources.read("sql/produce/" + name + ".sql"))

@@ -30,7 +30,6 @@ public record Tables(DataSource dataSource, Path topicDir) implements TestDataba
     Folders.tables(topicDir).forEach(file -> run(file, jdbc));
   }
 
-  /** Returns the statements of each of Twinbox's migrations, in their order. */
   public static List<String> migrations() {
     return SqlResources.names("classpath:sql/schema/V*.sql").stream()
         .sorted(

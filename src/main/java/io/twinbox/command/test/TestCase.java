@@ -62,7 +62,6 @@ final class TestCase {
   /** The simulated runs of produce, or null if the test has no {@code runs}. */
   private Runs runs;
 
-  /** The events that the topic's query finds. */
   private final FutureTask<List<Map<String, Object>>> found;
 
   /** Maps each event's id to the YAML node of the test that defines the event. */
@@ -132,8 +131,7 @@ final class TestCase {
       return Runs.parseTime(
           TopicSettings.read(folder, Map.of()).getRequiredProperty("twinbox.produce.from"));
     } catch (DateTimeParseException | IllegalArgumentException e) {
-      // The start time may come from an environment variable that is set only in production. If it
-      // cannot be read, let the test's query start in 1970.
+      // twinbox.produce.from may depend on an environment variable that only production sets.
       return Instant.EPOCH;
     }
   }
@@ -165,7 +163,6 @@ final class TestCase {
     return new Result(name, mistakes, warnings, notes, null);
   }
 
-  /** Runs the test, and returns one message for each failure. */
   private List<String> mistakes() throws InterruptedException {
     try {
       List<Map<String, Object>> events = found.get();
@@ -284,7 +281,6 @@ final class TestCase {
     return parameters;
   }
 
-  /** Runs the handler on the events, and compares the tables with the test's {@code expect}. */
   private List<String> check(List<Map<String, Object>> events) {
     Deliveries deliveries = new Deliveries(file, test, sources, handler);
     deliveries.deliver(events);
@@ -318,7 +314,6 @@ final class TestCase {
         (row, difference) -> file.at(row < 0 ? table : rows.get(row), table + difference));
   }
 
-  /** Calls a temporary SQL helper function with a table's name and a row from the test file. */
   private String callFunction(String function, String table, Object row) {
     current = row;
     Map<String, Object> columns =

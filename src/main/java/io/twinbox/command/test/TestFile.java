@@ -105,7 +105,6 @@ final class TestFile extends StandardConstructor {
     return part;
   }
 
-  /** Prefixes the message with the file and line of the given YAML node. */
   String at(Object part, String message) {
     return "%s:%d: %s".formatted(file, lines.getOrDefault(part, 1), message);
   }

@@ -68,7 +68,6 @@ final class TestedCall {
     }
   }
 
-  /** The response that the stub returns for every request. */
   record Response(int status, Map<String, String> headers, String body) {}
 
   private final CamelContext camel;
@@ -78,8 +77,8 @@ final class TestedCall {
   private Response response;
 
   /**
-   * Replaces the external service with a stub. Settings that are not in topic.properties may be
-   * secrets. So the stub receives the name of such a setting in place of its value.
+   * Replaces the external service with a stub. A setting that is not in topic.properties may be a
+   * secret, so requests contain its name instead of its value.
    */
   TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
     this.camel = camel;

@@ -48,10 +48,7 @@ public final class TopicTests {
 
   private TopicTests() {}
 
-  /**
-   * Runs a folder's tests on any PostgreSQL server, and commits nothing. The settings in {@code
-   * others} override the folder's settings and the environment.
-   */
+  /** Runs a folder's tests, and commits nothing. {@code others} overrides all other settings. */
   public static List<Result> run(Path topicDir, DataSource server, Map<String, Object> others)
       throws Exception {
     return run(topicDir, () -> new Tables(server, topicDir), others);
@@ -89,7 +86,6 @@ public final class TopicTests {
     }
   }
 
-  /** Checks a folder against the tables that are created for its tests. */
   public static List<Finding> checkWithTables(
       Path topicDir, TestDatabase tables, Consumer<Finding> warnings) throws SQLException {
     try (Sandbox database = new Sandbox(tables.dataSource(), "10s")) {

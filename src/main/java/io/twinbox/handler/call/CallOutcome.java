@@ -19,13 +19,10 @@ public final class CallOutcome {
   /** The response that the handler receives, or null if there is none. */
   public String response;
 
-  /**
-   * Whether it is certain that this attempt has changed nothing at the external service. If so, no
-   * response is stored, and the next attempt runs the call again.
-   */
+  /** Whether the external service certainly did not act, so that a retry runs the call again. */
   public boolean notCarriedOut;
 
-  /** Whether the call has failed after one of its requests had succeeded. */
+  /** Whether a call with several HTTP requests has failed after one of them had succeeded. */
   public boolean partlyDone;
 
   /**

@@ -34,10 +34,7 @@ import org.springframework.core.env.EnumerablePropertySource;
  */
 public final class CallSettings {
 
-  /**
-   * A setting that a call reads. {@code isOfProcess} means that the call reads it directly from an
-   * environment variable or a system property, bypassing Spring.
-   */
+  /** A setting that a call reads, through Spring or directly from the process's environment. */
   public record Use(String name, boolean isOfProcess) {}
 
   /**
@@ -64,7 +61,6 @@ public final class CallSettings {
     this.environment = environment;
   }
 
-  /** Returns the values of the call's settings, keyed by their names as environment variables. */
   static SortedMap<String, String> of(ConsumerFolder folder, ConfigurableEnvironment environment) {
     CallSettings settings = new CallSettings(folder.camel(), environment);
     texts(folder).forEach(settings::addFrom);

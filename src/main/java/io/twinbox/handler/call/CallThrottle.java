@@ -148,8 +148,8 @@ public final class CallThrottle {
       synchronized (CallThrottle.this) {
         if (hasSeveralHosts && !name.equals(hostName)) {
           Instant now = clock.instant();
-          // The call is moving on to another host. Record the previous host as available: if it
-          // were down, the call would have failed before this request.
+          // This request goes to another host than the call's previous request. That earlier host
+          // must be up, or the call would have failed already, so record it as available.
           host.responded(now);
           host = hosts.computeIfAbsent(name, unknown -> new HostThrottle());
           Duration wait = Duration.between(now, host.nextCall(now));
@@ -204,9 +204,8 @@ public final class CallThrottle {
           return Retry.COUNTED;
         }
         probesWithNewest ^= !stored;
-        // A message that keeps failing while others succeed does not normally slow down calls to
-        // the host. Its first HTTP 429 is an exception, because retries alone can exceed the host's
-        // rate limit.
+        // If only this message keeps failing, do not slow down other calls to the host. But do slow
+        // down on its first HTTP 429, because retries alone can exceed the host's rate limit.
         if ((failure.isRateLimit() && limitedBefore.add(message.key()))
             || !host.failsAlone(message)) {
           host.noteRetryAfter(hostName, message, failure, now);
@@ -230,8 +229,8 @@ public final class CallThrottle {
         if (!hasUsedSlot) {
           slots.cancelReservation(clock.instant());
         }
-        // Stored messages and messages from Pub/Sub take turns to get a permit. This permit was not
-        // used, so the same kind of message goes next.
+        // Stored messages and Pub/Sub messages take turns to call the external service. Returning
+        // an unused permit does not cost a turn.
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());
         losses.refund();

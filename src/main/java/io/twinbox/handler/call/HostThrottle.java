@@ -31,13 +31,12 @@ final class HostThrottle {
 
   private final AdaptiveRateLimit limit = new AdaptiveRateLimit();
 
-  /** The keys of messages that have failed since the last success. */
+  /** The keys of messages whose calls have failed since the last successful call to the host. */
   private final Set<String> failing = new HashSet<>();
 
   /**
-   * The times until which the host has asked messages to wait (Retry-After) since the last
-   * successful call. The map's key is the message's ordering key, or its message key if it has
-   * none.
+   * When each message may be retried, according to the Retry-After headers since the last
+   * successful call. Indexed by ordering key or, without one, by message key.
    */
   private final Map<String, Instant> askedToWait = new HashMap<>();
 
@@ -103,7 +102,7 @@ final class HostThrottle {
     if (askedToWait.size() < PAUSE_THRESHOLD) {
       return;
     }
-    // Use the third-longest Retry-After, so that one customer's long wait does not stop all calls.
+    // Ignore the two longest Retry-After times, because each may concern only one customer.
     Instant end =
         askedToWait.values().stream().sorted().toList().get(askedToWait.size() - PAUSE_THRESHOLD);
     limit.pauseUntil(end);
@@ -118,7 +117,6 @@ final class HostThrottle {
     }
   }
 
-  /** Returns a sentence to append to an error, or nothing if the host is not paused. */
   String describePause(Instant now) {
     return now.isAfter(pausedUntil)
         ? ""

@@ -116,8 +116,8 @@ public class IdempotentCaller {
   }
 
   /**
-   * Records that a republished event's call may already have been made, at {@code since} or later.
-   * A database restore may have erased the original record of that call.
+   * Records that the external service may already have been called for a republished event, at
+   * {@code since} or later. A database restore may have erased the record of that call.
    */
   public void republished(String key, String since) {
     openCalls.republished(key, since);
@@ -188,8 +188,8 @@ public class IdempotentCaller {
     if (recorded.maybeBusy()) {
       return new RetryException(Retry.SOON, "Waiting for the call that another attempt has begun");
     }
-    // If an operator replays the message, fail with the same error text as before. Dead letters are
-    // grouped by their error, so a new text would move this one to another group.
+    // Reuse the error text of the call's earlier failure. Dead letters are grouped by that text,
+    // and a replayed message should stay in its group.
     return new RetryException(
         Retry.NEVER,
         recorded.finalError() != null

@@ -24,7 +24,7 @@ final class KeySuffix {
 
   private KeySuffix() {}
 
-  /** Returns the suffix, or null if it can vary or the call may send several requests. */
+  /** Returns the idempotency key's suffix. Null if it varies or the call has several requests. */
   static String of(CamelContext camel, List<RouteDefinition> routes) {
     List<String> keys =
         Steps.of(routes).stream()
@@ -36,8 +36,8 @@ final class KeySuffix {
       return null;
     }
     if (keys.isEmpty()) {
-      // No step sets the idempotency key header, so there is normally no suffix. But if an
-      // expression mentions the key, for example in the body, the suffix is unknown.
+      // No step changes the idempotency key header. But an expression that reads the key might
+      // append something to it, in which case the key's suffix is unknown.
       return Steps.of(routes).stream()
               .flatMap(step -> Steps.expressions(step).stream())
               .map(Steps::text)

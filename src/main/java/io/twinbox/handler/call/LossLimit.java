@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Limits how many dead letters an outage causes with {@code repeat-call=0s}, where every call with
- * an unknown outcome becomes one.
+ * Slows down at-most-once calls ({@code repeat-call=0s}) during an outage, because each call with
+ * an unknown outcome turns its message into a dead letter.
  *
- * <p>Each call spends a credit, and a success earns two. So a backlog starts with five calls, and
- * speeds up only while they succeed. Without credit, single probes are sent with a growing backoff.
+ * <p>There are five credits at first. Each call spends one, and each success earns two. Without
+ * credit, one trial call is made at a time, with a growing backoff.
  */
 final class LossLimit {
 
   private static final int MAX_CREDIT = 5;
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
 
-  /** Probes stay under five minutes apart, so that the alert TwinboxCallsFailing keeps firing. */
+  /** Retry a failing service within five minutes, or the alert TwinboxCallsFailing clears. */
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(4);
 
   private int credit = MAX_CREDIT;
@@ -36,10 +36,7 @@ final class LossLimit {
     }
   }
 
-  /**
-   * Gives back the credit that a call spent when it began. Use this only if the call has certainly
-   * changed nothing at the external service.
-   */
+  /** Stops counting a call as a possible loss. Use only if the service certainly did not act. */
   void refund() {
     credit = Math.min(credit + 1, MAX_CREDIT);
   }

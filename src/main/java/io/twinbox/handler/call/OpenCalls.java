@@ -111,7 +111,6 @@ class OpenCalls {
         .orElse(null);
   }
 
-  /** Gives an attempt access to the consumer's tables and to the call's saved lookup results. */
   Lookups.Database database(String key, CallRecord attempt, Lookups.Database tables) {
     Map<String, Object> call = Map.of("consumer", consumer, "key", key, "began", attempt.began());
     return new Lookups.Database() {
@@ -142,8 +141,8 @@ class OpenCalls {
         try {
           jdbc.sql(partlyDone).params(call).update();
         } catch (DataAccessException ignored) {
-          // Failing here would abort the call between two of its requests, so ignore the error. If
-          // the call fails later, end.sql still records that a request has succeeded.
+          // Ignore this database error, because throwing would abort the call between two HTTP
+          // requests. If the call fails later, end.sql still records its partial success.
         }
       }
     };

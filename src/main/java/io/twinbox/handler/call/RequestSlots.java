@@ -18,10 +18,7 @@ final class RequestSlots {
    */
   private static final double MARGIN = 1.15;
 
-  /**
-   * How long a request may still use a time slot that has just passed, or that another message has
-   * given back.
-   */
+  /** How long a missed or cancelled time slot of the rate limiter remains usable. */
   private static final Duration SLACK = Duration.ofMillis(60);
 
   private long periodNanos;
@@ -46,7 +43,6 @@ final class RequestSlots {
             offsetNanos - ChronoUnit.NANOS.between(Instant.EPOCH, earliest), periodNanos));
   }
 
-  /** Reserves the next slot, and returns its time. */
   Instant reserve(Instant now) {
     Instant slot = next(now);
     notBefore = Collections.max(List.of(notBefore, slot.plusNanos(periodNanos / 2)));

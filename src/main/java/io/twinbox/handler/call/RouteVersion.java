@@ -31,12 +31,11 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
   /**
-   * Computes the fingerprint of a consumer's call. A call is repeated only by a route with the same
-   * fingerprint.
+   * Computes a hash of a consumer's call route. A call is retried only if this hash is unchanged.
    *
-   * <p>Twinbox 0.6.0 escapes some request bodies differently, so an idempotency key that is derived
-   * from the body may differ too. For such routes, the hash is hashed again to make it differ from
-   * that of 0.6.0. Then neither version repeats a call that the other has begun.
+   * <p>If the route derives its idempotency key from the request body, the hash deliberately
+   * differs from that of Twinbox 0.6.0. That version escapes bodies differently, so a retry across
+   * versions could send a different key.
    */
   static RouteVersion of(ConsumerFolder folder) {
     RouteVersion version = of(folder.callRoutes(), folder.callFiles());

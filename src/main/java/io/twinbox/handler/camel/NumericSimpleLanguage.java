@@ -55,7 +55,6 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       Pattern.compile(
           "\\$(?:simple)?\\{\\s*((?:abs|average|max|min|sum)(?=\\()|[^{}]*(?:[<>]|[!=]=\\s*[\\d-])[^{}]*\\s\\?(?=\\s))");
 
-  /** Throws if Camel's own Simple language hides this class by being first on the class path. */
   public static void requireActive(CamelContext camel) {
     if (!(camel.resolveLanguage("simple") instanceof NumericSimpleLanguage)) {
       throw new StartupException(

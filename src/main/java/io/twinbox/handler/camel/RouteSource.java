@@ -31,7 +31,6 @@ public final class RouteSource extends ResourceSupport {
   public static final SourceLoader LOADER =
       resource -> new String(resource.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-  /** The YAML keys that define a step's expression. A step may have only one of these keys. */
   private static final Set<String> EXPRESSIONS =
       Set.of("expression", "constant", "simple", "xpath", "tokenize");
 
@@ -66,7 +65,6 @@ public final class RouteSource extends ResourceSupport {
     return text;
   }
 
-  /** Returns the parsed YAML as nested lists, maps and scalars. */
   public Object yaml() {
     return new StandardConstructor(settings).constructSingleDocument(Optional.of(root));
   }
@@ -113,7 +111,6 @@ public final class RouteSource extends ResourceSupport {
     }
   }
 
-  /** Reports a URI that is empty, or begins or ends with an invisible character from pasting. */
   private static void checkUriEnds(ScalarNode uri, String file, List<Finding> findings) {
     String value = uri.getValue();
     if (value.isEmpty()) {

@@ -29,7 +29,6 @@ public final class Steps {
 
   private Steps() {}
 
-  /** Returns the URI at which a route starts, such as {@code direct:handle}. */
   public static String entry(RouteDefinition route, CamelContext camel) {
     return name(route.getInput().getEndpointUri(), camel);
   }
@@ -38,8 +37,7 @@ public final class Steps {
     try {
       return name(camel.resolvePropertyPlaceholders(uri));
     } catch (IllegalArgumentException e) {
-      // The URI uses a setting that is missing. Keep the placeholder: the mistake is reported when
-      // the step is validated.
+      // Keep the placeholder of a missing setting. Validation of the step reports it.
       return name(uri);
     }
   }
@@ -124,7 +122,6 @@ public final class Steps {
     return value == null || value.getExpression() == null ? "" : value.getExpression().strip();
   }
 
-  /** Returns the expression's text, or null if it depends on the message. */
   public static String constant(ExpressionDefinition expression) {
     String text = expression.getExpression();
     return switch (expression.getLanguage()) {
@@ -135,8 +132,8 @@ public final class Steps {
   }
 
   /**
-   * Returns the steps of the branch that contains the given step, in order. Camel's own list of
-   * siblings would also include the steps of other branches.
+   * Returns the steps of the route branch that contains the given step, in order. Camel's {@code
+   * getOutputs} would also return the steps of other branches.
    */
   public static List<ProcessorDefinition<?>> sequence(ProcessorDefinition<?> step) {
     if (step.getParent() instanceof ChoiceDefinition choice) {

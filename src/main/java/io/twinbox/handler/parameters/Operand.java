@@ -16,7 +16,7 @@ record Operand(int start, int end, Use use) {
   enum Use {
     /** The SQL parameter by itself is one side of a comparison. */
     COMPARED,
-    /** The SQL parameter by itself is an argument of a function. */
+    /** The SQL parameter is passed directly to a function, as in {@code round(?)}. */
     ARGUMENT,
     /** The SQL parameter is part of an expression that multiplies or divides. */
     SCALED,

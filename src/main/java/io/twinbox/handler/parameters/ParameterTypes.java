@@ -39,22 +39,17 @@ public final class ParameterTypes {
   private static final List<String> CANDIDATES =
       List.of("numeric", "int4", "text", "bool", "jsonb", "bytea", "uuid", "timestamptz", "_text");
 
-  /**
-   * The parameter types that Twinbox cannot guess safely: what looks like a timestamp may be a
-   * date. The user must CAST such a parameter. Each value is the type's name to suggest for the
-   * CAST.
-   */
+  /** Types that are unsafe to guess (a timestamp may be a date), and the CAST to suggest. */
   private static final Map<String, String> GUESSES =
       Map.of("timestamptz", "timestamptz", "_text", "text[]");
 
   /**
-   * A deliberately wrong parameter type, for finding out the type of the column that receives the
-   * parameter. PostgreSQL can add an inet to an integer, so it accepts {@code stock + :#n}. But it
-   * cannot store the result as a number, and its error message names the column's type.
+   * A deliberately wrong parameter type, which provokes an error that names the target column's
+   * type. It is inet because PostgreSQL can add an inet to an integer. So even {@code SET stock =
+   * stock + :#n} fails only at the assignment to the column.
    */
   static final String PROBE_TYPE = "inet";
 
-  /** An SQL comment that explains the errors from type probing to readers of PostgreSQL's log. */
   private static final String LOG_COMMENT =
       "\n/* Twinbox is trying types of parameters; nothing runs */";
 
@@ -125,8 +120,8 @@ public final class ParameterTypes {
   }
 
   /**
-   * Returns the error that PostgreSQL reports if Twinbox guesses no parameter types, or null. Use
-   * this to check statements that also run without such guesses, such as an operator's repairs.
+   * Returns PostgreSQL's error for the statement with untyped parameters, or null. This matters for
+   * SQL that runs without Twinbox's type inference, such as an operator's repair commands.
    */
   public ServerErrorMessage untypedError() {
     return untypedError == null || UNDETERMINED.equals(untypedError.getSQLState())
@@ -139,7 +134,6 @@ public final class ParameterTypes {
     return GUESSES.get(description.declared().getOrDefault(i, ANY));
   }
 
-  /** Returns the name of the parameter's base type, or {@link #ANY} if the type is not fixed. */
   String type(int i) {
     return error() != null || missingCast(i) != null || "text".equals(description.declared().get(i))
         ? ANY
@@ -151,7 +145,6 @@ public final class ParameterTypes {
     return description.declared().get(i);
   }
 
-  /** Returns whether {@code numeric} was guessed for a parameter that PostgreSQL could not type. */
   boolean hasGuessedNumeric() {
     return description.declared().containsValue("numeric");
   }
@@ -210,8 +203,8 @@ public final class ParameterTypes {
   }
 
   private boolean isAboutTarget(ServerErrorMessage error) {
-    // An inet cannot be subtracted from a number, so `stock = stock - e.sold` fails with "operator
-    // does not exist: integer - inet". That error names the column's type too.
+    // Parameters are given the wrong type inet on purpose, so that PostgreSQL's error names the
+    // column's type. A subtraction does so with "operator does not exist: integer - inet".
     boolean subtracted =
         error.getMessage().endsWith(" - " + PROBE_TYPE)
             && !LITERAL_MINUS.matcher(statement.code()).find();
@@ -220,7 +213,6 @@ public final class ParameterTypes {
             && !"select_common_type".equals(error.getRoutine());
   }
 
-  /** Returns whether a PostgreSQL error names an integer type, or a domain based on one. */
   private static boolean mentionsIntegerType(Connection database, String error)
       throws SQLException {
     try (PreparedStatement query =
@@ -242,9 +234,8 @@ public final class ParameterTypes {
     if (known == null) {
       known = describe(database, jdbc, with(description.declared(), i, type));
       if (type(i).equals("text") && !type.equals(PROBE_TYPE) && use(i) != Use.COMPARED) {
-        // The new type may fail only because another parameter is still text. This happens if a
-        // subquery returns this parameter, and the outer query compares it with the other one. So
-        // try the new type for the other parameters too.
+        // PostgreSQL may reject the new type only because a subquery returns this parameter for
+        // comparison with another that is still text. So try the type for the others too.
         known = complete(database, known, List.of(type), new HashSet<>());
       }
       alternatives.get(i).put(type, known);

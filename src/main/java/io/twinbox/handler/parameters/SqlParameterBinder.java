@@ -25,7 +25,6 @@ import org.w3c.dom.NodeList;
 /** Binds values from the message to the parameters of one endpoint's SQL statements. */
 public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy {
 
-  /** How long parameter types are cached before checking whether a migration has changed them. */
   private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Map<String, Parsed> statements =
@@ -34,7 +33,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   private final char mark;
   private final LongSupplier nanoTime;
 
-  /** Creates a binder for parameters marked with # (in a `sql` step) or ? (in a `jdbc` step). */
   public SqlParameterBinder(char mark) {
     this(mark, System::nanoTime);
   }
@@ -44,7 +42,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     this.nanoTime = nanoTime;
   }
 
-  /** A parsed SQL statement and its cached parameter types, which all messages share. */
   private static final class Parsed {
     final SqlParameters parameters;
     final String jdbc;
@@ -204,7 +201,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     return read(value, exchange);
   }
 
-  /** Converts a stream (from `marshal`) to bytes, and XML nodes (from `xpath`) to a string. */
   private static Object read(Object value, Exchange exchange) {
     Class<?> type =
         value instanceof InputStream

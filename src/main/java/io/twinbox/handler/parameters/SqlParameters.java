@@ -83,7 +83,6 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return c == mark || c == '?';
   }
 
-  /** Returns the index after the brace that closes an expression, skipping nested expressions. */
   private static int closingBrace(String sql, int start) {
     int depth = 1;
     int i = start;
@@ -114,7 +113,6 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
         && RIGHT_OPERAND.matcher(sql.substring(position)).matches();
   }
 
-  /** Returns the SQL with spaces in place of its placeholders, comments and literals. */
   public String code() {
     StringBuilder code = new StringBuilder(new SqlText(sql).code());
     for (Placeholder value : all) {
@@ -123,7 +121,6 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return code.toString();
   }
 
-  /** Returns whether a placeholder is an element of an {@code IN (...)} list, not of a subquery. */
   boolean isInList(Placeholder value) {
     return IN_LIST.matcher(sql.substring(0, value.start())).matches();
   }

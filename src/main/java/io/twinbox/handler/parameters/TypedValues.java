@@ -45,7 +45,7 @@ record TypedValues(
 
   private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
-  /** Matches dates that are unambiguous without a leading year: with a month name, or infinity. */
+  /** Matches "infinity" and dates with a month name, where day and month cannot be confused. */
   private static final Pattern NAMED_MONTH =
       Pattern.compile(
           "(?i)[+-]?infinity|.{0,20}(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec).{0,30}\\d{4}.*");
@@ -85,8 +85,8 @@ record TypedValues(
   }
 
   /**
-   * Returns whether a value was converted without loss. If so, it does no harm if the cached type
-   * is outdated, for example because a migration has changed an integer column to numeric.
+   * Returns whether converting a value to its parameter's cached SQL type lost nothing. Such a
+   * value is safe to bind even if a migration has since changed the column's type.
    */
   private boolean isUnchanged(int i, Object value, Literal literal) {
     String text = literal.text();
@@ -174,8 +174,8 @@ record TypedValues(
       case "int2", "int4", "int8" -> number(i, type, text);
       case "numeric" ->
           types.hasGuessedNumeric() ? number(i, "int8", text) : new Literal(text, type);
-      // PostgreSQL infers a float even for round(:#amount). A float could lose digits, so bind the
-      // number as an exact decimal.
+      // Bind numbers as exact decimals, because a float could lose digits. PostgreSQL infers a
+      // float parameter even where the user expects none, as in round(:#amount).
       case "float4", "float8" -> new Literal(text, isNumber(value) ? "numeric" : type);
       case "date", "time", "timetz", "timestamp", "timestamptz" -> time(i, type, text);
       case "uuid", "bool" ->
@@ -252,7 +252,6 @@ record TypedValues(
     return new Literal(whole, asInteger(number, integer) == null ? "int8" : integer);
   }
 
-  /** Formats the number as an integer, or returns null if it has a fraction or is out of range. */
   private static String asInteger(BigDecimal number, String type) {
     BigDecimal digits = number.stripTrailingZeros();
     return digits.scale() <= 0
@@ -306,7 +305,6 @@ record TypedValues(
     return false;
   }
 
-  /** Converts a map or a list to JSON, unless the parameter is an array or an hstore. */
   private Object structure(int i, String type, Object value) throws SQLException {
     if (value instanceof Collection<?> list && type.startsWith("_")) {
       List<Object> elements = new ArrayList<>();

@@ -13,9 +13,7 @@ import org.apache.camel.component.sql.SqlHelper;
 /** Finds the value of a named parameter in a message. */
 final class ValueSource {
 
-  /**
-   * The exchange property that keeps the message body from before each SQL step, if it is a map.
-   */
+  /** The exchange property that lists the bodies of type Map that earlier SQL steps received. */
   private static final String EARLIER_BODIES = "twinboxEarlierBodies";
 
   private static final Pattern PATH =
@@ -24,10 +22,7 @@ final class ValueSource {
 
   private final String name;
 
-  /**
-   * Reads the object in which a nested field is looked up. For <code>${body[a][b]}</code>, that
-   * object is the message body.
-   */
+  /** The outermost object of a nested field, such as the body in <code>${body[a][b]}</code>. */
   private final ValueSource root;
 
   private final List<String> keys;
@@ -67,7 +62,7 @@ final class ValueSource {
     if (root == null) {
       return evaluate(exchange, body);
     }
-    // Follow the field path here, because Camel is slow, and fails on a null intermediate field.
+    // Read nested fields without Camel, which is slow, and fails if a parent field is null.
     Object value = root.value(exchange, body);
     for (int i = 0; i < keys.size() && value != null; i++) {
       if (value instanceof Map<?, ?> fields) {
@@ -101,11 +96,9 @@ final class ValueSource {
   }
 
   /**
-   * Returns the header or variable with the parameter's name.
-   *
-   * <p>A payload field and a Pub/Sub attribute can have the same name. Once a query result has
-   * replaced the body, the parameter would silently get the attribute instead of the field. This
-   * method throws in that case, if the two values differ.
+   * Returns the header or variable with the SQL parameter's name. Throws if that is a Pub/Sub
+   * attribute, and the payload had a different value under the same name. Otherwise the parameter
+   * would silently change its value once a query result replaces the payload as the body.
    */
   private Object headerOrVariable(Exchange exchange, Object body) {
     if (!SqlHelper.hasParameter(name, exchange, body)) {

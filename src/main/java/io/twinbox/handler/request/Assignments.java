@@ -35,7 +35,7 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
           "header.camelhttpquery", Format.QUERY,
           "header.camelhttprawquery", Format.QUERY);
 
-  /** Returns the escaping format for a header that sets part of the URL, or null for any other. */
+  /** Returns how to escape a header that is part of the URL, or null for any other header. */
   public static Format urlFormat(String name) {
     return URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
   }
@@ -51,7 +51,6 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
         .toList();
   }
 
-  /** Returns the names of idempotency key headers, and of all values that they are built from. */
   public Set<String> usedInKeys() {
     Set<String> names = new HashSet<>();
     for (int size = -1; size < names.size(); ) {
@@ -77,8 +76,8 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
   }
 
   /**
-   * Returns the headers, variables and properties whose name and expression match the predicate,
-   * and all others that are computed from them.
+   * Returns the names of the headers, variables and properties that are set by a matching
+   * assignment, or are computed from one that is.
    */
   public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();
@@ -113,7 +112,6 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
         : List.of();
   }
 
-  /** Returns an expression's literal text, with "_" in place of each inserted value. */
   public String outline(ExpressionDefinition value) {
     return functions(value).stream().reduce(text(value), (text, f) -> text.replace(f, "_"));
   }

@@ -18,7 +18,7 @@ public final class BodyEncoder {
   private static final ObjectMapper JSON =
       JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
-  /** The limit on exponents that are expanded to plain digits. A huge one could fill the heap. */
+  /** Numbers with a larger exponent are not written out in full, as they could fill the heap. */
   private static final int MAX_SCALE = 100;
 
   private BodyEncoder() {}
@@ -28,7 +28,6 @@ public final class BodyEncoder {
         && contentType.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded");
   }
 
-  /** Encodes a map or list as a form or JSON, by content type. Returns other bodies unchanged. */
   static Object encode(Object body, String contentType) {
     if (!(body instanceof Map || body instanceof Collection)) {
       return body;

@@ -34,10 +34,7 @@ public final class CallException extends RuntimeException {
     return outage;
   }
 
-  /**
-   * Returns whether the service has reported a rate limit: status 429, or 403 with a Retry-After
-   * header. For a 403, {@code outage} is true only if the response had that header.
-   */
+  /** Returns whether the status is 429, or 403 with Retry-After (which sets {@code outage}). */
   public boolean isRateLimit() {
     return status == HttpStatus.SC_TOO_MANY_REQUESTS
         || (status == HttpStatus.SC_FORBIDDEN && outage);
@@ -53,7 +50,6 @@ public final class CallException extends RuntimeException {
     return status;
   }
 
-  /** Returns whether the service or the route has declared that a retry will not help. */
   public boolean isFinal() {
     return isFinal;
   }

@@ -26,7 +26,7 @@ record Credential(
    */
   private static final ThreadLocal<Boolean> IS_PASSED_ON = ThreadLocal.withInitial(() -> false);
 
-  /** Extends the hook around an HTTP or log step, so that the step may read credential headers. */
+  /** Allows an HTTP or log step to read the headers that hold credentials while it runs. */
   static Watcher passedOn(Watcher step) {
     return exchange -> {
       IS_PASSED_ON.set(true);
@@ -47,8 +47,8 @@ record Credential(
   }
 
   /**
-   * Aborts the call unless an HTTP or log step is running. Any other step that reads the header
-   * would work with this placeholder object instead of the secret.
+   * Aborts the call if a step other than an HTTP or log step reads the secret header. That step
+   * would get this placeholder object instead of the secret.
    */
   void refuseAsData() {
     if (!IS_PASSED_ON.get()) {
@@ -60,7 +60,6 @@ record Credential(
     }
   }
 
-  /** Looks up each credential among the message's headers, and sets its value on the request. */
   static void fill(ClassicHttpRequest request, Map<String, Object> headers) throws IOException {
     Map<String, Object> parts = null;
     for (Map.Entry<String, Object> header : headers.entrySet()) {

@@ -38,15 +38,13 @@ final class HttpFailure {
               + "|request.(is.)?((still|already|currently).)?(in.(progress|flight)|being.processed)"
               + "|idempoten[^\"]{0,80}(in.(progress|flight)|concurrent)|concurrent.idempoten");
 
-  /** Matches responses which say that the service has already created the resource. */
   private static final Pattern EXISTS =
       Pattern.compile("(?i)creation.conflict|already.(exists|(been.)?created)");
 
-  /** Matches responses which say that the idempotency key was used, perhaps with other values. */
+  /** Matches responses saying that another request has already used the idempotency key. */
   private static final Pattern KNOWN_KEY =
       Pattern.compile("(?i)idempoten|duplicate.request|already.processed");
 
-  /** The exceptions that can occur only before the request is sent. */
   private static final List<Class<? extends IOException>> NOT_SENT =
       List.of(
           ConnectException.class,
@@ -138,10 +136,7 @@ final class HttpFailure {
     return date == null || date.isBefore(now) ? Duration.ZERO : Duration.between(now, date);
   }
 
-  /**
-   * Describes a failure by the response's status and error codes, or by the connection error. The
-   * description never quotes an invalid URL, which may contain a token.
-   */
+  /** Describes a failed request. Never quotes an invalid URL, which may contain a token. */
   static String describe(Throwable failure) {
     if (Throwables.getRootCause(failure) instanceof URISyntaxException invalid) {
       return "The URL is not valid: " + invalid.getReason();

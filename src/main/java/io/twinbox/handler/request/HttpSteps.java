@@ -36,7 +36,6 @@ public final class HttpSteps {
     camel.getCamelContextExtension().setHeadersMapFactory(new GuardedHeaders());
   }
 
-  /** Makes a call's routes escape the values that they insert into URLs and request bodies. */
   public static void prepare(CamelContext camel, List<RouteDefinition> routes) {
     new RequestValues(camel, Steps.of(routes)).escape();
   }
@@ -57,7 +56,6 @@ public final class HttpSteps {
     return http;
   }
 
-  /** Lets a {@link RequestSequence} observe HTTP steps, and steps that set headers or bodies. */
   private static InterceptStrategy callRequests() {
     return (camel, step, target, next) -> {
       Watcher watcher = watcher(camel, step);

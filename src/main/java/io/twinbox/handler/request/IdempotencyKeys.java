@@ -42,7 +42,6 @@ public final class IdempotencyKeys {
             && !Character.isLetterOrDigit(value.charAt(eventKey.length()));
   }
 
-  /** Returns what identifies this request to the service: its target and its idempotency keys. */
   static List<String> identity(ClassicHttpRequest request, String eventKey) {
     List<String> identity = new ArrayList<>();
     identity.add(request.getAuthority() + request.getPath());
@@ -64,9 +63,9 @@ public final class IdempotencyKeys {
   }
 
   /**
-   * Encodes header values with characters that the HTTP client would corrupt. An idempotency key
-   * with such characters is hashed instead, so that it stays short and unique. Other keys must stay
-   * as older versions sent them, or a retry after an upgrade could charge a customer twice.
+   * Encodes header values that the HTTP client would corrupt. If such a value is an idempotency
+   * key, it is hashed instead, to keep it short and unique. Never change an idempotency key that
+   * can be sent as it is, or a retry after an upgrade could charge a customer twice.
    */
   static void encode(ClassicHttpRequest request, String eventKey) {
     for (Header header : request.getHeaders()) {

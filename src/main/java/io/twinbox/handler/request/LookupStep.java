@@ -169,7 +169,6 @@ public final class LookupStep implements Processor {
     }
   }
 
-  /** Returns the only row, or its value if it has one column, like Camel's SelectOne. */
   private static Object singleResult(List<Map<String, Object>> rows) {
     if (rows.size() > 1) {
       throw new IllegalStateException(

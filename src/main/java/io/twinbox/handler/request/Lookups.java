@@ -90,9 +90,8 @@ public final class Lookups {
   }
 
   /**
-   * Records that the call has sent a GET request. Its response may differ in a retry, for example
-   * by listing fewer items, so the retry may run different SQL lookups. From now on, a lookup's
-   * stored result is therefore found by its parameter values, not by the order of execution.
+   * Switches to finding saved SQL results by their parameters instead of their position. This is
+   * needed after an HTTP GET, because a retry may get another response and so run other queries.
    */
   void afterGet() {
     mayTakeOtherPath = true;

@@ -70,12 +70,12 @@ public final class ObservedRequest {
     return hasBody;
   }
 
-  /** Returns the response if its status is 400 or more, even if the step accepts it, else null. */
+  /** Returns the HTTP error response (400 or above), even if the route tolerates it, or null. */
   HttpOperationFailedException errorResponse() {
     return errorResponse;
   }
 
-  /** Returns an interceptor that marks the start or end of connecting, including TLS and proxy. */
+  /** Returns an interceptor that tracks whether a request is connecting (TCP, proxy or TLS). */
   static ExecChainHandler connecting(boolean begins) {
     return (request, scope, chain) -> {
       CURRENT.get().connecting = begins;
@@ -83,12 +83,7 @@ public final class ObservedRequest {
     };
   }
 
-  /**
-   * Intercepts a request in the HTTP client, sends it and records the outcome.
-   *
-   * @param token the OAuth2 token cache, or null if the step does not cache tokens
-   * @param audience the audience for OAuth2 tokens, or null if the step sets none
-   */
+  /** Sends a request and records the outcome. The OAuth2 token cache and audience may be null. */
   ClassicHttpResponse execute(
       ClassicHttpRequest request,
       ExecChain.Scope scope,

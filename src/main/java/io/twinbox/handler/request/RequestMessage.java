@@ -11,7 +11,7 @@ import org.apache.camel.StreamCache;
 import org.apache.camel.component.http.HttpMethods;
 import org.apache.camel.util.CaseInsensitiveMap;
 
-/** Prepares a Camel message for an HTTP step, and afterwards for the steps that follow. */
+/** Adjusts a Camel message's body and headers before and after an HTTP request. */
 final class RequestMessage {
 
   private final Exchange exchange;
@@ -57,8 +57,7 @@ final class RequestMessage {
     Message message = exchange.getMessage();
     Withheld response = null;
     if (message.getBody() == encoded) {
-      // The body is still the one that was encoded for sending, because no response has replaced
-      // it. Give the next steps the original, such as a map.
+      // No response has replaced the encoded request body, so put back its unencoded form.
       message.setBody(body);
     } else {
       response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
@@ -68,9 +67,8 @@ final class RequestMessage {
   }
 
   /**
-   * Returns the idempotency key that the route's next steps see. After a request with side effects,
-   * this is the call's original key again. Otherwise, a route that appends a suffix for each
-   * request would send key-a and then key-a-b.
+   * Returns the idempotency key for the route's next steps. The key is reset after each request
+   * with side effects, so that suffixes which the route appends do not pile up (key-a-b).
    */
   private Object nextKey(ObservedRequest observed) {
     return observed.isLookup()

@@ -40,7 +40,6 @@ public class RequestRunner {
     return call.hasResponse() ? text(exchange.getMessage()) : null;
   }
 
-  /** Returns the route's final body as text that PostgreSQL can store. */
   private static String text(Message answer) {
     Object body = answer.getBody();
     String text =

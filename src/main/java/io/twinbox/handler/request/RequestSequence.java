@@ -71,10 +71,7 @@ public final class RequestSequence {
   /** The last error response whose status the route has declared as not worth a retry. */
   private Exception finalRefusal;
 
-  /**
-   * The host of the last request, for error messages. It is set only if the route has supplied the
-   * URL in the header CamelHttpUri, and is null otherwise.
-   */
+  /** The last request's host, for errors. Null unless the URL came from the header CamelHttpUri. */
   private String chosenHost;
 
   private Throttle throttle = new Throttle() {};
@@ -127,8 +124,8 @@ public final class RequestSequence {
   }
 
   /**
-   * Ends the call after a failure on Twinbox's side, such as a failed lookup. A route that went on
-   * without the lookup's rows could send different requests than the next attempt.
+   * Fails the call after a local error, such as a failed SQL query. The route must not catch the
+   * error and continue, because it could then send different requests than a retry would.
    */
   private RuntimeException failLocally(RuntimeException failure) {
     fatal = failure;
@@ -144,12 +141,11 @@ public final class RequestSequence {
     return failure;
   }
 
-  /** Returns the failure of a lookup or the reason why a request was postponed, or null. */
+  /** Returns the exception from a failed SQL lookup or a postponed HTTP request, or null. */
   public RuntimeException localFailure() {
     return localFailure;
   }
 
-  /** Prepares the exchange's message as the next HTTP request, which the caller then sends. */
   Request request(Exchange exchange, RequestOptions options) throws Exception {
     if (fatal == null
         && options.ownClient()
@@ -179,7 +175,6 @@ public final class RequestSequence {
     return new Request(exchange, options);
   }
 
-  /** Records that a step of the route has set the body. */
   void setBody(Exchange exchange) {
     hasSetBody = true;
     WithheldValues.of(exchange).keepBody(exchange);
@@ -197,7 +192,7 @@ public final class RequestSequence {
     return hasRequested;
   }
 
-  /** Whether the service may have got a request other than a GET or a HEAD. */
+  /** Whether a request other than GET or HEAD may have reached the external service. */
   public boolean hasSent() {
     return hasSent;
   }
@@ -215,7 +210,7 @@ public final class RequestSequence {
     return hasSucceeded;
   }
 
-  /** Whether the body is the call's result, rather than still the event's payload. */
+  /** Whether a request or a route step has replaced the event's payload as the message body. */
   boolean hasResponse() {
     return hasRequested || hasSetBody;
   }
@@ -249,7 +244,7 @@ public final class RequestSequence {
     }
   }
 
-  /** One execution of an HTTP step, whose outcome becomes part of the call's outcome. */
+  /** One HTTP request of a call. The outcomes of all requests decide the outcome of the call. */
   final class Request {
 
     private final Exchange exchange;
@@ -287,7 +282,6 @@ public final class RequestSequence {
         // closed it meanwhile, and Twinbox could not tell whether the request had arrived.
         request.setHeader(HttpHeaders.CONNECTION, "close");
       }
-      // Add the trace headers, if tracing is on.
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), request, ClassicHttpRequest::setHeader);
     }
@@ -327,7 +321,6 @@ public final class RequestSequence {
       }
     }
 
-    /** Records the request's outcome, and prepares the message for the route's next steps. */
     void end() {
       ObservedRequest.CURRENT.remove();
       recordOutcome();
@@ -345,7 +338,7 @@ public final class RequestSequence {
         finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
-      // This is null even after an HTTP error, if the step is configured to accept that status.
+      // There is no exception for an HTTP error status that the step is configured to accept.
       Exception rejected = exchange.getException();
       if (serviceMayHaveActed(rejected)) {
         mayHaveBeenMade = true;
@@ -353,8 +346,8 @@ public final class RequestSequence {
         lookups.confirm();
         identities.add(identity);
         if (atMostOnce && rejected != null && HttpFailure.status(rejected) / 100 != 4) {
-          // The service may have acted although the step failed, for example with a redirect. End
-          // the call, so that the route cannot catch the failure and repeat the action elsewhere.
+          // After a redirect or a timeout, the service may still have acted. Abort the call, so
+          // that the route cannot catch the error and send the request again.
           fatal = rejected;
         }
       }

@@ -15,17 +15,16 @@ import org.apache.hc.core5.http.HttpStatus;
  */
 final class SharedToken {
 
-  /** Returns the body of the token endpoint's response, or throws. */
   interface Fetch {
     String run() throws IOException, HttpException;
   }
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The longest backoff after a rejected token. Some issuers allow only 1,000 tokens a month. */
+  /** The longest wait before replacing a rejected token. Some issuers allow only 1,000 a month. */
   private static final long MAX_PAUSE_SECONDS = 600;
 
-  /** The longest backoff after a failed fetch. Failures use no token quota, so retry soon. */
+  /** The backoff is short, because failed token requests do not use up the issuer's quota. */
   private static final long MAX_PAUSE_AFTER_FAILURE_SECONDS = 30;
 
   private final InstantSource clock;
@@ -37,7 +36,7 @@ final class SharedToken {
   private Instant fetchedAt = Instant.MIN;
   private Instant usedUntil = Instant.MIN;
 
-  /** The minimum time between token fetches, which doubles until the service accepts a token. */
+  /** The minimum time between OAuth token requests. It doubles while the tokens do not work. */
   private long pauseSeconds;
 
   SharedToken(InstantSource clock, long defaultSeconds, long marginSeconds) {
@@ -46,7 +45,7 @@ final class SharedToken {
     this.marginSeconds = marginSeconds;
   }
 
-  /** Returns the cached token or fetches one. Waiting threads share even a failed fetch. */
+  /** Returns the cached token or fetches one. If the fetch fails, waiting threads fail too. */
   synchronized String get(Fetch fetch) throws IOException {
     if (!clock.instant().isBefore(usedUntil)) {
       pauseSeconds = Math.min(Math.max(1, 2 * pauseSeconds), MAX_PAUSE_SECONDS);
@@ -69,7 +68,6 @@ final class SharedToken {
     return response;
   }
 
-  /** Records the status of a request that used the token. A 401 makes the token expire early. */
   synchronized void answered(String used, int status) {
     if (failure != null || !used.equals(response)) {
       return;

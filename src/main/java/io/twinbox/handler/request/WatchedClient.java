@@ -38,13 +38,10 @@ final class WatchedClient extends HttpComponent {
   private static final String CACHES = "oauth2CacheTokens";
   private static final String LOOPBACK = "(?i)localhost|127(\\.\\d{1,3}){3}|\\[?::1]?";
 
-  /** The token caches by OAuth2 options, so that steps with equal options share a token. */
+  /** One token cache for each set of OAuth2 options, shared by all steps with those options. */
   private final Map<Map<String, Object>, SharedToken> tokens = new ConcurrentHashMap<>();
 
-  /**
-   * The URL of the fake service that receives requests for remote hosts under `twinbox run`. It is
-   * null if requests go to the real hosts.
-   */
+  /** The URL of the fake that replaces remote hosts under {@code twinbox run}, otherwise null. */
   private final String standIn;
 
   private final List<String> allowedHosts;
@@ -116,10 +113,7 @@ final class WatchedClient extends HttpComponent {
     return configurer;
   }
 
-  /**
-   * URL-encodes a secret, unless it is already encoded. Users of Twinbox 0.8.0 had to encode their
-   * secrets themselves.
-   */
+  /** URL-encodes a secret, unless the user has already done so, as Twinbox 0.8.0 required. */
   private static String formValue(String value) {
     return Secrets.ENCODED.matcher(value).matches()
         ? value
@@ -134,7 +128,7 @@ final class WatchedClient extends HttpComponent {
         : option;
   }
 
-  /** Adds interceptors to the builder, since an HttpClientConfigurer would miss token requests. */
+  /** Adds interceptors here, because an HttpClientConfigurer would miss OAuth token requests. */
   @Override
   protected HttpClientBuilder createHttpClientBuilder(
       String uri, Map<String, Object> parameters, Map<String, Object> options) {

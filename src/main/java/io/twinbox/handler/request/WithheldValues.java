@@ -21,10 +21,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   /** A value that the next request must not send, and the replacement to send instead. */
   record Withheld(Object value, Object replacement) {
 
-    /**
-     * Returns whether {@code current} is the very object that must not be sent. This uses ==,
-     * because an equal but different object was set by the route on purpose, and must be sent.
-     */
+    /** Uses ==, because an equal copy was set by the route on purpose, and must be sent. */
     boolean is(Object current) {
       return value == current;
     }
@@ -64,7 +61,6 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     return exchange.getProperty(PROPERTY, WithheldValues.class);
   }
 
-  /** Withholds a message's incoming headers, and sets Idempotency-Key and Content-Type. */
   static void begin(Exchange exchange, String key) {
     Message message = exchange.getMessage();
     Map<String, Object> headers = new CaseInsensitiveMap();
@@ -76,10 +72,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /**
-   * Lets the next request send the named headers, because a step of the route has set them. This
-   * applies even if the step did not change their values.
-   */
+  /** Lets the next request send headers that the route has set, even to their existing values. */
   void keepHeaders(Exchange exchange, List<String> names) {
     if (names.stream().anyMatch(headers::containsKey)) {
       Map<String, Object> others = new CaseInsensitiveMap(headers);
@@ -88,15 +81,12 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /**
-   * Lets the next request send the current body, because a step of the route has set it. This
-   * applies even if the step has set it to the previous response.
-   */
+  /** Allows sending the body once a step has set it explicitly, even to the previous response. */
   void keepBody(Exchange exchange) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Keeps a response body out of the next request even after a step has parsed that body. */
+  /** Prevents a parsed HTTP response from being sent as the body of the next request. */
   void parsed(Exchange exchange, Object original) {
     if (body != null && body.is(original)) {
       Withheld response = new Withheld(exchange.getMessage().getBody(), body.replacement);
@@ -138,10 +128,6 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(allBut(next, readable), response));
   }
 
-  /**
-   * Returns the message's current headers that the next request must not send. These are the ones
-   * that are missing from {@code next}, or have another value there.
-   */
   private static Map<String, Object> allBut(Map<String, Object> next, Map<String, Object> current) {
     Map<String, Object> headers = new CaseInsensitiveMap();
     current.forEach(

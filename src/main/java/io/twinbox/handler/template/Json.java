@@ -21,8 +21,8 @@ public final class Json {
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   /**
-   * Matches the start of a JSON template. Inserted values, shown as _, may come first, because a
-   * loop may append each JSON item to a variable that holds the earlier items.
+   * Matches the start of a JSON template in which each placeholder is replaced by _. A placeholder
+   * may come first, as when a loop appends an item to the JSON that it has built so far.
    */
   private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
 
@@ -89,8 +89,8 @@ public final class Json {
     String text = value.text();
     boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
     if (value.object() instanceof Map || value.object() instanceof Collection) {
-      // Use the result of toString() if it is already the right JSON, such as [1, 2]. Reformatting
-      // it would change a request that an older version sent and this version retries.
+      // Keep the text from toString() if it is already correct JSON, such as [1, 2]. Older versions
+      // sent that text, and a request must not change when it is retried after an upgrade.
       return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
     }
     if (text.isEmpty() && isMember && value.object() == null) {
@@ -98,7 +98,7 @@ public final class Json {
     }
     boolean isAllowed =
         text.matches(",?")
-            // Allow an empty value or a lone comma, which occur when a loop builds a JSON array.
+            // A template that builds a JSON array in a loop may insert "" or "," between the items.
             ? !isMember
             : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
     if (!isAllowed) {
@@ -113,12 +113,11 @@ public final class Json {
     return place.after().matches("(?s)\\s*([,}].*)?");
   }
 
-  /** Returns whether the value is the digits after a decimal point: {@code 1.${body[cents]}}. */
   private static boolean isFraction(String text, Place place) {
     return place.before().endsWith(".") && text.matches("\\d+");
   }
 
-  /** Returns whether the value is comma-separated array items, from `join` or an aggregation. */
+  /** Returns whether the value is a comma-separated list that the template puts in an array. */
   private static boolean areItems(Value value, Place place) {
     boolean areObjects =
         value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");

@@ -30,7 +30,7 @@ final class MinorUnits extends ExpressionAdapter {
         return new BigDecimal(text).scaleByPowerOfTen(decimals).longValueExact();
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // The error is thrown below. Drop this exception, whose text could leak the amount.
+      // Throw a new exception below, because this one's message could leak the amount.
     }
     throw new IllegalArgumentException(
         "minorUnits: the amount is missing, too large, or not a number with at most %d decimals"

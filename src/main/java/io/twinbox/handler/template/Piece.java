@@ -8,16 +8,10 @@ import java.util.List;
 /** A part of a rendered request template: literal text, an inserted value or a nested template. */
 sealed interface Piece {
 
-  /**
-   * Returns this piece as it appears in the template's result, which later steps of the route read.
-   * Idempotency keys are built from this text.
-   */
+  /** Returns the text that later route steps see, and from which idempotency keys are built. */
   String text();
 
-  /**
-   * Like {@link #text}, but writes numbers without an exponent: 1000 instead of 1E+3. The result is
-   * not yet escaped for the template into which it is inserted.
-   */
+  /** Returns the unescaped text, with numbers written as 1000 rather than 1E+3. */
   default String readable() {
     return text();
   }
@@ -27,12 +21,12 @@ sealed interface Piece {
     return "_";
   }
 
-  /** Returns the text that replaces this piece when the enclosing template's syntax is analysed. */
+  /** Returns dummy text that stands for this value when the template around it is parsed. */
   default String placeholder() {
     return "_";
   }
 
-  /** Trusted text from the route or its settings. Only trusted text may form a request's syntax. */
+  /** Text that the route's author wrote or configured. Only such text is trusted as syntax. */
   record Own(String text) implements Piece {
 
     @Override
@@ -49,7 +43,7 @@ sealed interface Piece {
   /** An untrusted value to escape, such as a message field, with its expression for error texts. */
   record Value(String text, Object object, String source) implements Piece {
 
-    /** The limit on exponents that are expanded to plain digits. A huge one could fill the heap. */
+    /** Numbers with a larger exponent are not written out in full, as they could fill the heap. */
     private static final int MAX_SCALE = 100;
 
     @Override
@@ -60,9 +54,9 @@ sealed interface Piece {
     }
 
     /**
-     * Returns the placeholder "_", or nothing for an empty value that is not from the body. A
-     * template's format is detected from how its text begins. A loop's template often begins with a
-     * variable that is still empty, and a placeholder for it would hide the real beginning.
+     * Returns "_" to represent this value when the template's format is detected from its first
+     * characters. An empty value that is not from the body returns "" instead. Templates in loops
+     * often begin with an empty variable, and "_" would hide their real first characters.
      */
     @Override
     public String outline() {
@@ -106,7 +100,6 @@ sealed interface Piece {
     }
   }
 
-  /** Returns a template's literal text, with placeholders for values and for nested templates. */
   static String outlineOf(List<Piece> pieces) {
     return pieces.stream().map(Piece::placeholder).collect(joining());
   }

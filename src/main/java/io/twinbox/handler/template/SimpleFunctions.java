@@ -28,7 +28,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
-  /** The characters that delimit arguments. In nested functions, they are masked for splitting. */
+  /** Commas and quotes. Those in a nested function must not split the outer one's arguments. */
   private static final String SEPARATORS = ",'\"";
 
   private static final String MASKS = "\1\2\3";

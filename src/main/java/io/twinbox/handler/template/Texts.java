@@ -19,18 +19,17 @@ import org.apache.camel.Expression;
 import org.apache.camel.support.ExpressionAdapter;
 
 /**
- * Remembers which parts of a call's rendered templates are inserted values. Results are tracked by
- * object identity, so they stay plain strings that steps can put in any variable, header or map.
+ * Remembers which parts of a rendered template are inserted values. Rendered strings are looked up
+ * by identity rather than wrapped, so steps can still put them in any variable, header or map.
  */
 public final class Texts {
 
   /**
-   * Matches the names of headers and fields that hold an idempotency key. Newer escaping rules do
-   * not apply to them, because a retry after an upgrade must send the same key as before.
+   * Matches the names of headers and fields that hold an idempotency key. Their values are escaped
+   * as in older Twinbox versions, because a retry after an upgrade must send the same key.
    */
   public static final Pattern KEY_NAME = Pattern.compile("(?i)(?:idempoten[\\w-]*|request[-_]?id)");
 
-  /** Matches a URL-encoded value that contains at least one + or % escape. */
   private static final Pattern ENCODED = Pattern.compile("[\\w.*-]*+[+%][\\w.*+%-]*");
 
   private static final String PROPERTY = "callTexts";
@@ -47,12 +46,11 @@ public final class Texts {
     exchange.setProperty(PROPERTY, new Texts());
   }
 
-  /** Returns the exchange's instance, or null if the exchange is not running a call. */
+  /** Returns the Texts of the call route that the exchange is running, or null outside a call. */
   public static Texts of(Exchange exchange) {
     return (Texts) exchange.getProperty(PROPERTY);
   }
 
-  /** Wraps an expression so that the function post-processes its result, but only in a call. */
   public static Expression afterwards(Expression original, BiFunction<Texts, Object, ?> function) {
     return wrap(
         original,
@@ -116,12 +114,12 @@ public final class Texts {
     };
   }
 
-  /** Returns the recorded structure of a string, or null if no template produced the string. */
+  /** Returns the pieces from which a template built this string, or null if no template did. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
   }
 
-  /** Starts recording whether a template reads a missing field. The returned action stops it. */
+  /** Records reads of missing fields in templates, until the returned action is run. */
   public Runnable requireFields() {
     requiresFields = true;
     return () -> requiresFields = false;
@@ -164,7 +162,7 @@ public final class Texts {
     return remember(Html.isWhole(outline) ? Format.HTML.write(pieces) : new Draft(pieces));
   }
 
-  /** Marks a string as trusted text from the route, which may form a request's syntax. */
+  /** Marks a string as written by the route's author, so that it is trusted and not escaped. */
   public Object own(Object constant) {
     return constant instanceof String text && find(text) == null
         ? join(List.of(new Own(text)))
@@ -175,7 +173,7 @@ public final class Texts {
     return remember(new Escaped(text, Html.ANY, Format.HTML));
   }
 
-  /** Keeps a result of URLEncoder from being encoded again. */
+  /** Marks a string as already URL-encoded, so that templates do not encode it twice. */
   public Object encoded(Object value) {
     return value instanceof String text && ENCODED.matcher(text).matches()
         ? remember(new Encoded(text))
@@ -192,7 +190,7 @@ public final class Texts {
   }
 
   /**
-   * Escapes the values in a rendered template, once the template is used as a URL or a body.
+   * Escapes the values that were inserted into a template, for use in a URL or a request body.
    *
    * @param formatOf picks the format from the template's literal text, or null for plain text
    */
@@ -204,7 +202,7 @@ public final class Texts {
     return format == null ? readable(value) : remember(format.write(draft.pieces()));
   }
 
-  /** Rewrites numbers without exponents, in a rendered template or in the fields of a map. */
+  /** Rewrites numbers such as 1E+3 as 1000, in a rendered template or in a map's values. */
   Object readable(Object value) {
     if (value instanceof Map<?, ?> map) {
       Map<Object, Object> fields = new LinkedHashMap<>(map);

@@ -16,8 +16,8 @@ final class Url {
   private Url() {}
 
   /**
-   * Returns whether a template that is inserted into a URL or form adds its own path segments or
-   * fields, as "/items/1" can. If not, its whole text is escaped as a single value.
+   * Returns whether an inserted template extends the structure of a URL or form, as "/items/1" adds
+   * two path segments. If not, the template's text is escaped as one value.
    */
   static boolean continues(Format format, Piece template, Place place) {
     String before = place.before();
@@ -60,7 +60,7 @@ final class Url {
         || before.startsWith("_&");
   }
 
-  /** Returns the part of the current query or form field that precedes the inserted value. */
+  /** Returns the text from the start of the last query parameter or form field onwards. */
   private static String field(Format format, String before) {
     int query = format == Format.QUERY || format == Format.FORM ? -1 : before.indexOf('?');
     return before.substring(Math.max(query, before.lastIndexOf('&')) + 1);
@@ -84,9 +84,8 @@ final class Url {
     if (!place.isNested()) {
       return FIELD.escape(text);
     }
-    // Twinbox up to 0.6.0 did not escape the values of a template inside another template. A retry
-    // after an upgrade should send the same request, so encode only the characters that the service
-    // would misread.
+    // In a nested template, encode as little as possible. Twinbox up to 0.6.0 encoded nothing here,
+    // and a request that is retried after an upgrade should stay the same.
     return format == Format.FORM
         ? text.replace("%", "%25").replace("&", "%26").replace("+", "%2B")
         : NESTED_FIELD.escape(text);

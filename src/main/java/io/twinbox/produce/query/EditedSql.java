@@ -58,7 +58,6 @@ public final class EditedSql {
     return lines.get(lines.size() - 1);
   }
 
-  /** Maps the line and column numbers in an error message back to the original SQL. */
   public String relocate(String error) {
     return POSITION
         .matcher(error)

@@ -64,7 +64,7 @@ public final class QueryTables {
   private static final String AFTER_TABLE =
       AFTER_FROM + "|,|JOIN|INNER|LEFT|RIGHT|FULL|OUTER|CROSS|ON|USING|TABLESAMPLE|(UN)?PIVOT|WITH";
 
-  /** A table's occurrence in the query. The alias is null in a table function's argument. */
+  /** A table name in the query. It has a null alias if it is passed to a table function. */
   private record Reference(TableName name, int start, int end, String alias) {
 
     String pseudoColumns() {
@@ -106,7 +106,6 @@ public final class QueryTables {
     return references.stream().map(Reference::name).distinct().toList();
   }
 
-  /** Collects the tables used in parentheses. {@code isJoin} means that they enclose a join. */
   private void read(Token parentheses, Scope first, boolean isJoin) {
     List<Token> tokens = parentheses.inside();
     // Read nested expressions last, because they can use aliases that are defined later.
@@ -150,7 +149,6 @@ public final class QueryTables {
     nested.forEach(use -> read(use.token, new Scope(use.scope), false));
   }
 
-  /** Returns whether a token follows IS DISTINCT FROM, and so is a value rather than a table. */
   private static boolean isOperand(List<Token> tokens, int i) {
     return at(tokens, i - 1).is("FROM") && at(tokens, i - 2).is("DISTINCT");
   }
@@ -201,7 +199,6 @@ public final class QueryTables {
     return i;
   }
 
-  /** Matches the dotted name that starts at a token, or returns null if there is none. */
   private Matcher path(Token token) {
     Matcher path = PATH.matcher(uncommented).region(token.position(), sql.length());
     return path.lookingAt() ? path : null;
@@ -263,7 +260,6 @@ public final class QueryTables {
     return new EditedSql(sql, edits);
   }
 
-  /** Returns the table that a pseudo-column or a `dataset.table`.column belongs to, or null. */
   private Reference owner(Use use, Predicate<TableName> isPartitioned) {
     String qualifier = use.token.qualifier().isEmpty() ? null : key(root(text(use.token)));
     for (Scope scope = use.scope; scope != null; scope = scope.outer) {

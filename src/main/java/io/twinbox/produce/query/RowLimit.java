@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 public final class RowLimit {
 
   /**
-   * A LIMIT clause. {@code isOnResult} means that it limits the final result, not a subquery.
-   * {@code countsEvents} means that the rows that it limits become events.
+   * A LIMIT clause. {@code isOnResult} is false in a subquery. {@code countsEvents} is true if the
+   * clause limits the number of events.
    */
   private record Limit(Token number, boolean isOnResult, boolean countsEvents, boolean isOrdered) {
 
@@ -86,8 +86,8 @@ public final class RowLimit {
                 addSuppliers(source, query, suppliers);
               }
             });
-    // In `WHERE id IN (SELECT ...)`, a LIMIT in the subquery can lose events too. That is the case
-    // if the subquery filters by @since, and the event key is built from `id`.
+    // In `WHERE id IN (SELECT ... LIMIT n)`, the LIMIT can also cut off events. Assume that it does
+    // if the subquery selects the new rows (with @since), and `id` is part of the event key.
     select
         .filters()
         .forEach(
@@ -105,7 +105,6 @@ public final class RowLimit {
         .anyMatch(use -> use.token().is(Token.SINCE));
   }
 
-  /** Returns whether the result column `watermark` may come from the given joined subquery. */
   private static boolean mayHaveWatermark(Select join, String alias, Select query) {
     List<Select> parts = join.sources().get(alias).all();
     boolean hasAnyColumn =
@@ -188,7 +187,7 @@ public final class RowLimit {
     return text.toString();
   }
 
-  /** Returns a page's rows that are within the LIMIT. {@code column} is the watermark's index. */
+  /** Drops the rows beyond the query's LIMIT. {@code column} is the watermark column's index. */
   public List<Object[]> keep(List<Object[]> page, int column) {
     if (limits.isEmpty()) {
       return page;

@@ -20,10 +20,8 @@ public final class Select {
 
   private static final String CLAUSE = "SELECT|FROM|WHERE|GROUP|HAVING|QUALIFY|WINDOW|ORDER|LIMIT";
 
-  /** A token, together with the SELECT that contains it and the following token, if any. */
   public record Use(Select select, Token token, Token next) {
 
-    /** Returns the column names that occur among the tokens. */
     public static Set<String> columns(List<Use> uses) {
       return uses.stream()
           .map(Use::token)
@@ -76,7 +74,6 @@ public final class Select {
     clauses.values().forEach(this::readSubqueries);
   }
 
-  /** Parses the WITH clause, and returns the tokens that follow it. */
   private List<Token> readWith(List<Token> tokens) {
     int i = tokens.size() > 1 && tokens.get(1).is("RECURSIVE") ? 1 : 0;
     for (;
@@ -186,7 +183,6 @@ public final class Select {
     return branches;
   }
 
-  /** Returns the subqueries that supply or filter this SELECT's rows: in FROM, UNION and IN. */
   List<Select> inputs() {
     List<Select> inputs = new ArrayList<>(branches);
     sources.values().stream().filter(source -> source != null).forEach(inputs::add);
@@ -194,7 +190,6 @@ public final class Select {
     return inputs;
   }
 
-  /** Returns this query and, recursively, all subqueries and CTEs that it uses. */
   public List<Select> all() {
     List<Select> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < all.size(); i++) {
@@ -272,10 +267,6 @@ public final class Select {
       return found;
     }
 
-    /**
-     * Returns whether {@code * EXCEPT (...)} or {@code * REPLACE (...)} mentions the named column.
-     * The name "*" stands for any column.
-     */
     private static boolean excludes(Column star, String name) {
       return star.value.stream()
           .filter(token -> token.is("EXCEPT|REPLACE") && token.inside() != null)
@@ -314,7 +305,6 @@ public final class Select {
       }
     }
 
-    /** Traces a name into the FROM subqueries. A subquery's bare alias means all its columns. */
     private boolean isComputed(Select select, Token name) {
       return inSources(select, name.qualifier(), name.name())
           || inSources(select, name.text(), "*");

@@ -22,8 +22,8 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the _TABLE_SUFFIX of a shard, such as 2026 for orders_2026 under orders_*. Returns null
-   * if this name is not a wildcard, or if the shard's name is a wildcard too.
+   * Returns the part of a table's name that this wildcard matches, such as 2026 for orders_2026 and
+   * orders_*. Returns null if this name is not a wildcard, or if {@code shard} is one.
    */
   public String suffixOf(TableName shard) {
     return isWildcard() && !shard.isWildcard() ? shard.table.substring(table.length() - 1) : null;
@@ -37,9 +37,8 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the given tables that match this name, sorted. If the matches are in different Google
-   * Cloud projects, only those in the same project as this name are returned. If there are none,
-   * the matches that name no project are returned.
+   * Returns the tables that this name may refer to, sorted. If they are in several Google Cloud
+   * projects, keeps only those in this name's project or, failing that, those without a project.
    */
   public List<String> in(Collection<String> tables) {
     List<String> found = tables.stream().filter(name -> reads(of(name))).sorted().toList();

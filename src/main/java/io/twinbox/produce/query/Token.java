@@ -77,7 +77,7 @@ public record Token(String text, int position, int end, List<Token> inside) {
     return outer.isEmpty() ? tokens : List.of();
   }
 
-  /** Blanks comments and strings, but keeps the quotes, so that a string still yields tokens. */
+  /** Replaces comments and string contents with spaces. Quotes stay, to mark each string. */
   private static CharSequence withQuotes(SqlText sql) {
     StringBuilder code = new StringBuilder(sql.code());
     Pattern.compile("['\"]")
@@ -101,22 +101,18 @@ public record Token(String text, int position, int end, List<Token> inside) {
     return text.matches(pattern);
   }
 
-  /** Returns whether this token is an identifier, such as the name of a column or a table. */
   public boolean isName() {
     return inside == null && is("[A-Z_].*") && !KEYWORD.matcher(text).matches();
   }
 
-  /** Returns the last part of a dotted name, such as C for A.B.C. */
   public String name() {
     return text.substring(text.lastIndexOf('.') + 1);
   }
 
-  /** Returns the first part of a dotted name, or an empty string if the name has no dot. */
   public String qualifier() {
     return text.substring(0, Math.max(0, text.indexOf('.')));
   }
 
-  /** Returns whether this token is a subquery in parentheses. */
   public boolean isQuery() {
     return inside != null
         && !inside.isEmpty()
@@ -126,7 +122,6 @@ public record Token(String text, int position, int end, List<Token> inside) {
                 && (inside.size() == 1 || inside.get(1).is("UNION|INTERSECT|EXCEPT|ORDER|LIMIT"))));
   }
 
-  /** Splits a list at the tokens that match the separator pattern, and omits empty parts. */
   public static List<List<Token>> split(List<Token> tokens, String separator) {
     List<List<Token>> parts = new ArrayList<>();
     int start = 0;

@@ -56,7 +56,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void givenRowsGetTheColumnTypesOfTheTablesSchema() throws Exception {
+  void testInputRowsGetTheirColumnTypesFromTheTableSchema() throws Exception {
     assertThat(
             payloads(
                 """
@@ -126,8 +126,8 @@ class GivenRowsTest {
 
   @Test
   void aQueryThatWouldReadARealTableIsRejected() {
-    // Twinbox must notice that the query reads a real table even if BigQuery bills no bytes, as
-    // under capacity pricing. Reading an empty table also bills no bytes.
+    // The query reads a real table that the test does not mock. The table is empty, so BigQuery
+    // bills no bytes, as with capacity pricing. Twinbox must detect the read anyway.
     BIG_QUERY.createTable("shop", "real", "[{\"name\": \"id\", \"type\": \"STRING\"}]");
 
     assertThatThrownBy(
@@ -140,7 +140,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void oneSchemaDescribesEveryTableOfAWildcard() throws Exception {
+  void tablesThatMatchAWildcardNameCanShareOneSchemaFile() throws Exception {
     assertThat(
             payloads(
                 "SELECT 'x' AS event_key, _TABLE_SUFFIX AS payload, @since AS watermark FROM"

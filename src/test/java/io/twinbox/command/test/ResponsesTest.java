@@ -75,7 +75,7 @@ class ResponsesTest {
 
   @Test
   @Tag("slow")
-  void anAtMostOnceCallRouteCannotCatchAnUnknownOutcomeEvenInATest(@TempDir Path topic)
+  void aCallThatMustNotBeRepeatedFailsOnAnUnclearResponseDespiteACatchBlock(@TempDir Path topic)
       throws Exception {
     Files.writeString(
         topic.resolve("call.camel.yaml"),

@@ -135,7 +135,7 @@ class RunsTest {
   }
 
   @Test
-  void aQueryThatReturnsDifferentPartialSumsUnderOneEventKeyFailsItsTest() throws Exception {
+  void aTopicTestFailsIfTwoQueryRunsReturnDifferentSumsForTheSameEventKey() throws Exception {
     String query =
         """
         SELECT id AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload, MAX(loaded_at) AS watermark
@@ -146,7 +146,7 @@ class RunsTest {
   }
 
   @Test
-  void aQueryThatGivesEachUpdatedSumANewEventKeyPassesItsTest() throws Exception {
+  void aQueryMayEmitARunningTotalIfEachUpdateHasANewEventKey() throws Exception {
     String query =
         """
         SELECT CONCAT(id, '/', COUNT(*)) AS event_key, TO_JSON_STRING(STRUCT(id, SUM(amount) AS amount)) AS payload,
@@ -230,7 +230,7 @@ class RunsTest {
   }
 
   @Test
-  void anInvalidRunInATestFileIsReportedWithItsLine() throws Exception {
+  void anInvalidSimulatedQueryRunInATestFileIsReportedWithItsLine() throws Exception {
     List<Result> results =
         run(
             ROWS.formatted("id"),
@@ -259,7 +259,7 @@ class RunsTest {
 
   @ParameterizedTest
   @CsvSource({"CAST(NULL AS STRING), event_key is NULL", "id || CHR(0), a NUL character"})
-  void aRowWithAnInvalidEventKeyFailsATestIfTheProjectOptsIntoNewerRules(String key, String reason)
+  void anInvalidEventKeyFailsAQueryTestOnlyIfStricterRulesAreEnabled(String key, String reason)
       throws Exception {
     String query = ROWS.formatted(key);
 
@@ -283,7 +283,8 @@ class RunsTest {
   }
 
   @Test
-  void anUnknownNestedFieldInATestRowGetsANote() throws Exception {
+  void aNestedFieldInTestDataThatIsNotInTheSchemaIsReportedWithoutFailingTheTest()
+      throws Exception {
     Files.writeString(
         topic.resolve("billing.usage.schema.json"),
         """

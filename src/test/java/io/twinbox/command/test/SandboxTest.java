@@ -140,7 +140,7 @@ public class SandboxTest extends TwinboxTest {
   }
 
   @Test
-  void aTestRejectsTheEventsThatProductionRejects() throws Exception {
+  void aHandlerThatWouldFailInProductionAlsoFailsInAYamlTest() throws Exception {
     topicFile("business-tables.sql", "CREATE SEQUENCE number; SELECT nextval('number')");
     handle("{to: \"sql:SELECT currval('number')\"}");
     assertThat(mistakes("events: [payload: a], error: is not yet defined in this session"))

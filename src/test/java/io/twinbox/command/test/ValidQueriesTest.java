@@ -95,10 +95,6 @@ class ValidQueriesTest {
     BIG_QUERY.close();
   }
 
-  /**
-   * Writes a query.sql that wraps the given query, and turns each of its rows into a JSON payload.
-   * The given query starts on line 2 of the file.
-   */
   private static Path write(String query) throws IOException {
     return Files.writeString(
         topic.resolve("query.sql"),

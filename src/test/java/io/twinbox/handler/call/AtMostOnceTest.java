@@ -238,7 +238,7 @@ class AtMostOnceTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(ints = {200, 429})
-  void aSecondDeliveryWaitsForTheOutcomeOfTheFirst(int status) {
+  void aDuplicateMessageSendsNoRequestWhileTheOriginalsRequestIsInFlight(int status) {
     respond(status, "sent");
     service.hold();
     mail("first");
@@ -267,7 +267,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRepublishedEventCausesNoAutomaticCallEvenIfItsCreationTimeIsInTheFuture() {
+  void aRepublishedEventDatedInTheFutureBecomesADeadLetterWithoutCallingTheService() {
     String later = Instant.now().plusSeconds(3_600).toString();
     publish("{}", Map.of("outbox_id", "first", "outbox_created_at", later));
     awaitDead(1);
@@ -290,7 +290,6 @@ class AtMostOnceTest extends TwinboxTest {
     assertThat(service.requests()).hasSize(1);
   }
 
-  /** Runs the test with the given steps in place of those in attempt.camel.yaml. */
   private void withAttempt(String steps, Runnable test) throws Exception {
     String shipped =
         Files.readString(Path.of("src/main/resources/routes/consume/attempt.camel.yaml"));
@@ -404,7 +403,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anOperatorCanSupplyOneResponseForSeveralCallsOnlyIfTheyAreAtMostOnceCalls() {
+  void anOperatorCannotSupplyOneSharedResponseForSeveralRetryableCalls() {
     String group = groupOfThree();
     jdbc.update("UPDATE transactional_inbox_call SET at_most_once = false");
 

@@ -80,7 +80,7 @@ class CallProcessTest extends TwinboxTest {
   @Test
   void aProcessThatIsKilledBeforeTheResponseOrBeforeItsCommitDoesNotChargeAgain() throws Exception {
     provider.hold();
-    // The invoice is published again after each kill, because a redelivery would take a minute.
+    // Publish the invoice again after killing a pod, as Pub/Sub would take a minute to redeliver.
     List<PubsubMessage> invoice = List.of(invoice("INV-1", BigDecimal.TEN));
     publish(invoice);
     TwinboxProcess first = pod();
@@ -105,7 +105,7 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessThatIsStoppedWhileItsCallHangsExitsAndTheCallIsRepeatedWithItsKey() {
+  void aCallInterruptedByShutdownIsRetriedWithTheSameIdempotencyKey() {
     provider.hold();
     publish(List.of(invoice("INV-1", BigDecimal.TEN)));
     TwinboxProcess first = pod();

@@ -151,10 +151,7 @@ class CallTest extends TwinboxTest {
     assertThat(calls).isEqualTo(2 * 64);
   }
 
-  /**
-   * Claiming a stored message uses up one of its attempts. So a pod must claim a message only when
-   * it can start on it right away.
-   */
+  /** Claiming a stored message uses up one of its attempts, even if the pod never starts on it. */
   @Test
   void aPodClaimsOnlyAsManyStoredMessagesAsItCanProcessAtOnce() {
     provider.hold();
@@ -274,7 +271,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aResponseStoredByAnOlderVersionIsUsedUnlessAnOperatorHasCorrectedIt() {
+  void aResponseStoredByAnOlderVersionIsReusedAndCanBeCorrected() {
     jdbc.execute(
         """
         INSERT INTO transactional_inbox_call (consumer, idempotency_key, answer)
@@ -374,7 +371,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseIdempotencyKeyMayHaveExpiredIsRepeatedOnceMarkedAsNeverMade() {
+  void anOldCallIsRetriedOnceAnOperatorConfirmsThatItHadNoEffect() {
     callWithUnknownOutcome("24 hours");
     reasonOfDeadLetter();
     repair("call_repeat(array_agg(id), true, 'the provider has no such charge')");
@@ -407,7 +404,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void theCallOfADiscardedMessageStaysOnRecordWhenItIsDeliveredAgain() {
+  void redeliveringADiscardedMessageKeepsTheRecordOfItsCall() {
     callWithUnknownOutcome("24 hours");
     reasonOfDeadLetter();
     repair("inbox_discard(array_agg(id), 'refunded by hand')");

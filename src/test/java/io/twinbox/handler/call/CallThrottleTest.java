@@ -30,7 +30,6 @@ class CallThrottleTest {
   private String host = "provider";
   private String orderingKey;
 
-  /** Begins a call to the external service at once, bypassing the rate limit. */
   private Permit call() {
     Permit permit = throttle.new Permit(false);
     permit.beginCall();
@@ -58,7 +57,6 @@ class CallThrottleTest {
     call().succeeded();
   }
 
-  /** Asks for a permit every millisecond for the given time, and returns how many were granted. */
   private int turns(int seconds, Runnable call) {
     int turns = 0;
     for (int millis = 0; millis < 1_000 * seconds; millis++) {
@@ -83,7 +81,7 @@ class CallThrottleTest {
   }
 
   @Test
-  void messagesThatFailWhileOthersSucceedBackOffOnTheirOwn() {
+  void failingMessagesDoNotSlowDownOtherCallsThatSucceed() {
     Instant failedAt = now;
     now = now.plusSeconds(1);
     succeeds();
@@ -97,12 +95,11 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void fewAtMostOnceCallsAreAttemptedWhileEveryCallEndsWithAnUnknownOutcome(boolean outage) {
+  void atMostOnceCallsAreThrottledWhileTheirOutcomesKeepBeingUnknown(boolean outage) {
     throttle = new CallThrottle(() -> now, true);
     int calls = 0;
     for (int tick = 0; tick < 4 * 3_600; tick++, now = now.plusMillis(250)) {
-      // Simulate the poll for stored messages. It takes a permit from the rate limiter, finds no
-      // message, and gives the permit back.
+      // Simulate a poll for stored messages that finds none, and returns its rate-limit permit.
       Optional.ofNullable(throttle.tryAcquire(true)).ifPresent(Permit::release);
       for (; calls < 1_000 && throttle.tryAcquire(false) != null; calls++) {
         outcomeIsUnknown(outage);
@@ -132,7 +129,7 @@ class CallThrottleTest {
   }
 
   @Test
-  void atMostOnceCallsDoNotBackOffAfterFailuresThatCertainlyHadNoEffect() {
+  void declinedRequestsDoNotSlowDownAtMostOnceCalls() {
     throttle = new CallThrottle(() -> now, true);
 
     assertThat(turns(1, () -> fails("declined " + now, null, 402, 0))).isEqualTo(1_000);
@@ -156,7 +153,7 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 429, 503})
-  void aRetryAfterHeaderPausesAllCallsToAHostOnlyIfUnrelatedMessagesReceiveIt(int status) {
+  void allCallsToAHostPauseOnceItSendsRetryAfterForSeveralIndependentMessages(int status) {
     orderingKey = "one tenant";
     IntStream.range(0, 4).forEach(i -> fails("event " + i, null, status, 900));
     assertThat(turns(1, () -> {})).isEqualTo(1_000);
@@ -217,7 +214,7 @@ class CallThrottleTest {
       Permit permit = pod.tryAcquire(false);
       if (permit != null) {
         requests.add(now);
-        // Send a request but report no success, as when the route rejects a 200 response.
+        // Imitate a failed call, such as one whose route rejects an HTTP 200 response.
         permit.awaitSlot();
         permit.release();
       }

@@ -109,7 +109,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRetriedLoopReusesEachItemsSavedQueryResultEvenIfTheListHasShrunk() {
+  void aRetriedCallReusesTheSavedSqlResultForEachItemOfALoop() {
     listShrinksAfterBFails();
 
     send("list first");
@@ -119,7 +119,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRetriedCallBecomesADeadLetterIfItsSqlParametersChangeUnexpectedly() {
+  void aMessageBecomesADeadLetterIfARetryOfItsCallQueriesWithDifferentParameters() {
     listShrinksAfterBFails();
 
     send("search first");
@@ -143,7 +143,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aReplayRepeatsAQueryThatFoundNoRowWithoutDuplicatingTheChargeBeforeIt() {
+  void replayingACallThatFailedOnAMissingRowDoesNotDuplicateItsEarlierCharge() {
     jdbc.execute("DELETE FROM seller");
     send("charge first");
     assertThat(deadLetter()).contains("inbox-replay repeats it with the same key");
@@ -155,7 +155,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aReplayRebuildsARefusedRequestFromFreshDataEvenIfAnEarlierRequestSucceeded() {
+  void replayingADeadLetterRebuildsItsRejectedRequestFromCurrentData() {
     jdbc.execute("UPDATE seller SET account = 'closed'");
     provider.answerWith(request -> isToClosedAccount(request) ? new Answer(400, "") : null);
     send("charge first");
@@ -169,7 +169,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void onceARequestMayHaveSucceededAllItsRetriesReuseTheOriginalQueryResults() {
+  void aRequestThatMayHaveSucceededIsRetriedUnchangedEvenIfTheDatabaseRowChanges() {
     provider.answerWith(
         request ->
             switch (transfers().size()) {
@@ -187,7 +187,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseQueryResultsWereSavedByAnOlderVersionBecomesADeadLetter() {
+  void aRetriedCallBecomesADeadLetterIfItsSavedQueryResultsHaveAnOldFormat() {
     provider.answerWith(request -> new Answer(400, ""));
     send("transfer");
     deadLetter();

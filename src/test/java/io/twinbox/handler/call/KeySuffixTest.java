@@ -23,7 +23,7 @@ class KeySuffixTest {
       /pay        | {setHeader: {name: Idempotency-Key, constant: other}}, SEND                  |
       /${body[n]} | SEND                                                                         |
       """)
-  void anIdempotencyKeySuffixIsDetectedOnlyIfItIsConstantAndTheRouteSendsOneRequest(
+  void aConstantSuffixThatARouteAppendsToTheIdempotencyKeyIsDetected(
       String suffix, String steps, String expected) throws Exception {
     assertThat(
             suffixOf(
@@ -33,7 +33,7 @@ class KeySuffixTest {
   }
 
   @Test
-  void aRouteThatDoesNotChangeTheIdempotencyKeyHasAnEmptySuffix() throws Exception {
+  void noKeySuffixIsDetectedIfTheRouteLeavesTheIdempotencyKeyUnchanged() throws Exception {
     assertThat(suffixOf("SEND")).isEmpty();
     assertThat(suffixOf("{setBody: {simple: '${header.Idempotency-Key}/pay'}}, SEND")).isNull();
   }

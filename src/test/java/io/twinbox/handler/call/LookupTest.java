@@ -106,7 +106,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseOutcomeIsUnknownIsRepeatedWithTheRowsThatItHadRead() {
+  void aCallRetriedAfterALostResponseReusesTheSqlResultsOfItsFirstAttempt() {
     provider.answerWith(
         request -> {
           boolean first = provider.requests().size() == 1;
@@ -141,7 +141,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aReplayOfARefusedCallRunsItsLookupAgain() {
+  void replayingACallThatTheServiceRefusedRerunsItsSqlLookup() {
     provider.answerWith(request -> request.key().endsWith("visa") ? new Answer(400, "{}") : null);
     collect();
     eventually().until(() -> count("inbox_dead") == 1);
@@ -154,7 +154,8 @@ class LookupTest extends TwinboxTest {
 
   @ParameterizedTest
   @CsvSource({"false, 0, not carried out", "true, 0, not carried out", "false, 1, unknown"})
-  void aCallWhoseLookupFoundNoRowRunsAgainInAReplay(String asks, int openCalls, String state) {
+  void replayingADeadLetterRerunsACallRouteWhoseQueryHadFoundNoRow(
+      String asks, int openCalls, String state) {
     jdbc.execute("TRUNCATE debt");
     jdbc.update(
         "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls) VALUES ('ledger', 'E1', ?)",

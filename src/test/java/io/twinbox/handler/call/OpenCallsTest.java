@@ -143,7 +143,7 @@ class OpenCallsTest extends TwinboxTest {
         "An earlier request has succeeded. The service answered 429. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made",
         "The service answered 400. An earlier request of this call has succeeded. inbox-replay repeats it with the same key, which is safe, but call-never-made would have it carried out again"
       })
-  void aCallThatAnOlderVersionLeftHalfDoneCanBeRestartedButNotMarkedAsNeverMade(String error) {
+  void anOperatorCanRestartACallThatAnOlderVersionOnlyPartlyCompleted(String error) {
     store("partly", 1, 1, "infinity");
     store("other", 1, 1, "infinity");
     end("partly", begin("partly"), false);
@@ -184,7 +184,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void retriesOfACallReuseItsQueryResultsUntilAnOperatorMarksItAsNeverMade() {
+  void aRetriedCallReusesTheRowsThatItsFirstAttemptLookedUp() {
     long id = store("E1", 10, 10, "infinity");
     CallRecord first = begin("E1");
     CallRecord concurrent = begin("E1");
@@ -207,7 +207,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void ifTwoAttemptsOfACallSaveDifferentQueryResultsConcurrentlyOneFails() throws SQLException {
+  void onlyOneOfTwoConcurrentCallAttemptsCanSaveItsQueryResults() throws SQLException {
     List<CallRecord> attempts = List.of(begin("E1"), begin("E1"));
     List<CompletableFuture<Boolean>> kept = new ArrayList<>();
     try (Connection gate = dataSource(databaseUrl).getConnection();
@@ -307,7 +307,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void anAtMostOnceCallIsNotRepeatedAfterARestoreAndAnOperatorCanSupplyItsResponse() {
+  void anAtMostOnceCallIsNotRepeatedAfterADatabaseRestore() {
     repeatCall(Duration.ZERO);
     store("E1", 0, 0, "now");
     jdbc.execute("SELECT inbox_restore_calls('ledger', now(), true, '0', 'INC-1')");
@@ -440,7 +440,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void theCallOfAProcessThatDiedIsInFlightForTenMinutes() {
+  void aCallInterruptedByACrashGetsAnUnknownOutcomeAfterTenMinutes() {
     store("killed", 1, 1, "tomorrow");
     begin("killed");
     jdbc.update("UPDATE transactional_inbox_call SET running[1] = now() - interval '10 minutes'");

@@ -78,7 +78,7 @@ class TenantHostsTest extends TwinboxTest {
   }
 
   @Test
-  void failuresToRecordAtMostOnceCallsDoNotSlowDownLaterCalls() {
+  void databaseErrorsWhileRecordingCallsDoNotThrottleLaterCalls() {
     jdbc.execute("ALTER TABLE transactional_inbox_call ADD CHECK (idempotency_key LIKE 'sent%')");
     start("consume", "twinbox.consume.repeat-call=0s", "twinbox.consume.max-attempts=1");
 

@@ -15,10 +15,7 @@ class ExactJsonTest extends TwinboxTest {
 
   private static final String AMOUNT = "1234567890123456.78";
 
-  /**
-   * A Jackson setting that accepts a single value, such as 1, where a list is expected. The test
-   * uses it to check that a consumer's own Jackson settings take effect.
-   */
+  /** A sample Jackson setting, to check that a consumer's own settings take effect. */
   private static final String SETTING =
       "camel.dataformat.jackson.enable-features=ACCEPT_SINGLE_VALUE_AS_ARRAY";
 

@@ -65,7 +65,7 @@ class NumericSimpleLanguageTest {
   }
 
   @Test
-  void stringsAreStillComparedAsStrings() {
+  void comparisonsWithQuotedStringsAreNotNumeric() {
     assertThat(holds("open", "== 'open'")).isTrue();
     assertThat(holds("open", "!= 'closed'")).isTrue();
     assertThat(holds("1.10", "== '1.1'")).as("versions").isFalse();

@@ -201,7 +201,7 @@ class ParametersAsLiteralsTest {
     Comparison comparison = new Comparison(random, false);
     for (int i = 0; i < TABLES_PER_SEED; i++) {
       Type before = type(random);
-      // Most migrations widen a column, so half of the changes go to a common wide type.
+      // Favour wide types such as text as the new column type, as real migrations do.
       Type after =
           random.nextBoolean()
               ? type(random)
@@ -291,8 +291,8 @@ class ParametersAsLiteralsTest {
               !fits
                   || justChanged
                   || expected.startsWith(REJECTED)
-                  // Two more cases may be rejected. A parameter of the polymorphic function same()
-                  // needs a CAST, and a list inside IN (...) needs Camel's :#in syntax.
+                  // Twinbox may also reject a parameter of the test function same(), which is
+                  // polymorphic and needs a CAST, and a list in IN (...), which needs :#in.
                   || statement.contains("same(")
                   || statement.contains("IN (?, ?)") && value instanceof List;
           if (rejected && mayBeRejected) {
@@ -364,10 +364,6 @@ class ParametersAsLiteralsTest {
     assertThat(errors).isPositive();
   }
 
-  /**
-   * Wraps the statement to count the extra queries that Twinbox runs while it binds parameters, and
-   * how often it rolls back after an error.
-   */
   private PreparedStatement counting(PreparedStatement prepared) {
     ProxyFactory connection = new ProxyFactory(database);
     connection.addAdvice(
@@ -413,7 +409,7 @@ class ParametersAsLiteralsTest {
   }
 
   @Test
-  void aNewOverloadOfAFunctionIsDetected() throws SQLException {
+  void parameterTypesAreRefreshedAfterAnSqlFunctionGetsANewOverload() throws SQLException {
     commit("CREATE FUNCTION fee(int) RETURNS text RETURN 'int'");
     assertThat(withParameter(binder, "SELECT fee(? + 0)", "2.5")).startsWith(REJECTED);
 
@@ -454,11 +450,10 @@ class ParametersAsLiteralsTest {
     TEXT
   }
 
-  /** Runs the statement with the value as a literal, cast to {@code cast} unless that is null. */
   private static String withLiteral(String statement, Object value, Type type, String cast)
       throws SQLException {
     List<Notation> notations = new ArrayList<>(List.of(Notation.values()));
-    // As add-a-topic.md documents, a string is appended to an array as one element.
+    // With the SQL operator ||, a string becomes one array element (docs/add-a-topic.md).
     if (statement.contains("||") && type.isArray() && value instanceof String) {
       notations.add(0, Notation.TEXT);
     }
@@ -474,8 +469,8 @@ class ParametersAsLiteralsTest {
       } else {
         literal = cast(literal(value, type, notation), cast);
       }
-      // Twinbox divides a parameter as a decimal unless the column has an integer type
-      // (docs/add-a-topic.md). Cast the literal, so that it is divided in the same way.
+      // In a division, Twinbox binds a parameter as a decimal unless the column is an integer
+      // (docs/add-a-topic.md). Cast the literal too, so that both give the same result.
       if (statement.contains("/") && !type.isInteger()) {
         literal = cast(literal, "numeric");
       }

@@ -253,7 +253,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void findingTheExpressionAroundAParameterGivesValidBoundsEvenInMalformedSql() {
+  void theSqlExpressionFoundForAParameterContainsItEvenIfTheSqlIsMalformed() {
     String[] words = ":#a :#a ( ) [ ] , :: * = 1 coalesce( CASE WHEN THEN ELSE END AS '".split(" ");
     Random random = new Random(36);
     for (int i = 0; i < 500; i++) {
@@ -269,7 +269,8 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void checkSaysWhichCastIsMissing(@TempDir Path topicDir) throws Exception {
+  void theCheckCommandSuggestsACastForAnSqlParameterOfUnknownType(@TempDir Path topicDir)
+      throws Exception {
     Files.writeString(
         topicDir.resolve("handle.camel.yaml"),
         """

@@ -54,7 +54,7 @@ class AtMostOnceRequestTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {302, 502})
-  void aRouteCannotCatchAnUnknownOutcomeAndTryAgain(int status) {
+  void aCatchBlockCannotResendAnAtMostOnceRequestThatMayHaveSucceeded(int status) {
     provider.answerWith(request -> new Answer(status, "", Map.of("Location", "/other")));
     String steps =
         """

@@ -82,13 +82,11 @@ abstract class CallRouteFixture {
     provider.close();
   }
 
-  /** Asserts that docs/write-a-request.md contains the snippet, and returns the snippet. */
   static String recipe(String text) {
     assertThat(RECIPES).contains("`" + text + "`");
     return text;
   }
 
-  /** Returns a snippet of docs/write-a-request.md as a YAML step. */
   static String step(String text) {
     return "- " + recipe(text) + "\n";
   }
@@ -97,7 +95,6 @@ abstract class CallRouteFixture {
     return RECIPES.split("## " + heading + "\n")[1].split("```(yaml\n)?")[1];
   }
 
-  /** Loads a call route with the given steps, and returns the warnings about the route. */
   List<Finding> load(String steps) {
     return loadFile(
         "- from:\n    uri: direct:call\n    steps:\n"

@@ -38,7 +38,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRequestWithAQueryStringHasThePayloadToo() {
+  void thePayloadIsSentAsTheBodyEvenIfTheUrlHasAQueryString() {
     call(
         "- setHeader: {name: CamelHttpPath, simple: '/${header.id}'}\n"
             + CHARGE
@@ -158,7 +158,7 @@ class CallRouteTest extends CallRouteFixture {
           422 | already processed or in progress |                              | true
           409 | idempotent_creation_conflict    |                               | false
           """)
-  void aRepeatedRequestIsRetriedLaterIfTheServiceMayStillBeProcessingTheFirst(
+  void aRetryIsPostponedIfTheServiceMayStillBeProcessingTheOriginalRequest(
       int status, String body, String option, boolean waits) {
     provider.answerWith(request -> new Answer(status, body));
     assertThat(failure(CHARGE + (option == null ? "" : "?" + option), true).isOutage())
@@ -166,7 +166,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void evenAFirstRequestIsRetriedIfTheServiceSaysThatItsKeyIsBeingProcessed() {
+  void aCallIsRetriedIfItsFirstAttemptGetsAnAlreadyInProgressResponse() {
     provider.answerWith(request -> new Answer(409, "A request with this key is being processed"));
     assertThat(failure(CHARGE + "?okStatusCodeRange=200,409").isOutage()).isTrue();
     provider.answerWith(request -> new Answer(409, "The customer has an outstanding balance"));
@@ -191,7 +191,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteCanAcceptA409ThatNamesTheExistingPaymentAsTheResultOfARetry() {
+  void aRouteCanTreatAnHttp409ResponseToARetryAsSuccess() {
     provider.answerWith(request -> new Answer(409, "{\"id\": \"PM1\"}"));
     assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,409"), Map.of(), true))
         .contains("PM1");
@@ -212,7 +212,7 @@ class CallRouteTest extends CallRouteFixture {
     "409, idempotent_creation_conflict, true",
     "422, DUPLICATE_REQUEST_ID, true"
   })
-  void aRejectedRequestIsAssumedToHaveHadNoEffectUnlessTheResponseSuggestsOtherwise(
+  void theErrorResponseDeterminesWhetherTheServiceMayHaveActedOnTheRequest(
       int status, String body, boolean effective) {
     provider.answerWith(request -> new Answer(status, body, Map.of("Location", "/charges/1")));
     assertThat(failure(CHARGE))
@@ -233,7 +233,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aFailedCallMayHaveHadAnEffectIfItsEarlierRequestWasAPostRatherThanAGet() {
+  void aCallThatFailsAfterASuccessfulPostCountsAsPossiblyHavingHadAnEffect() {
     provider.answerWith(request -> request.path().equals("/second") ? new Answer(400, "") : null);
     String second = "\n- to: PROVIDER/second";
     assertThat(failure(CHARGE + "?httpMethod=GET" + second).mayHaveBeenMade()).isFalse();
@@ -315,7 +315,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void theFormForAnOauth2TokenIsEncodedAndCanNameAnAudience() {
+  void anOauth2TokenRequestIsFormEncodedAndIncludesTheAudience() {
     call(
         CHARGE
             + oauth2()
@@ -373,7 +373,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyStatusesListedInFinalStatusCodesAreFinalFailures() {
+  void anHttpErrorIsPermanentOnlyIfTheFinalStatusCodesOptionListsIt() {
     String step = CHARGE + recipe("?finalStatusCodes=404,422");
     provider.answerWith(request -> new Answer(422, "{}"));
     assertThat(failure(step)).returns(true, CallException::isFinal);

@@ -154,7 +154,6 @@ class CompanyNetworkTest extends TwinboxTest {
     return service;
   }
 
-  /** Accepts and tunnels connections until the proxy's socket is closed. */
   private Void serve(ServerSocket proxy, int port) throws IOException {
     while (true) {
       Socket client = proxy.accept();

@@ -59,7 +59,7 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void aStrictCheckFailsIfARouteDefinitelyReadsACredentialButNotIfItOnlyMight() {
+  void onlyADefiniteReadOfACredentialHeaderFailsTheStrictCheck() {
     String read = "- setBody: {header: status}\n";
     assertThat(load(LOOKUP + read + CHARGE)).singleElement().returns(false, Finding::isNote);
     assertThat(load(read + LOOKUP + "- setHeader: {name: status, constant: 1}\n" + read + CHARGE))

@@ -191,7 +191,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void aTrailingLineBreakIsRemovedFromASecretInTheBodyButNotFromAnIdempotencyKey() {
+  void aSettingLosesItsTrailingLineBreakUnlessItIsSentAsAnIdempotencyKey() {
     variables.putAll(Map.of("SHOP_NAME", "a\n", "SHOP_KEY", "b\n"));
 
     call(
@@ -235,7 +235,6 @@ class RandomSecretsTest extends CallRouteFixture {
         () -> call(steps.replace("PORT", port).replace("FOLDER", topicDir.toString()), Map.of()));
   }
 
-  /** Returns all values of the requests, decoded as a service would decode them. */
   private List<String> received() throws IOException {
     List<String> values = new ArrayList<>();
     for (Request request : provider.requests()) {

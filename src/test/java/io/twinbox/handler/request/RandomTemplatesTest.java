@@ -70,7 +70,7 @@ class RandomTemplatesTest extends CallRouteFixture {
           "😀",
           "a");
 
-  /** A piece of a template, and what the service must parse from it for a given value. */
+  /** A fragment of a request template, and what the receiver should get for an inserted value. */
   private record Part<T>(String template, Function<String, T> expected) {}
 
   private Random random;
@@ -195,10 +195,6 @@ class RandomTemplatesTest extends CallRouteFixture {
     };
   }
 
-  /**
-   * Chooses at random whether the template is used inline, or is first evaluated into a variable or
-   * similar. Returns the text to use in its place.
-   */
   private String keep(String template) throws IOException {
     return random.nextBoolean() ? template : store(template);
   }

@@ -94,7 +94,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aMapIsEncodedAsItsContentTypeSays() {
+  void aMapBodyIsSentAsJsonOrAsAFormDependingOnTheContentType() {
     String steps = stepsUnder("Send other fields");
     assertThat(failure(steps))
         .returns(false, CallException::isOutage)
@@ -114,7 +114,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aJsonBodyBuiltWithTheMapFunctionHasStringsForConstantsAndNullForMissingFields() {
+  void theMapFunctionWritesConstantsAsJsonStringsAndMissingFieldsAsNull() {
     String body =
         "- setBody:\n    simple: ${map(a,1,b,'x, y',c,${body[none]},d,%s,e,%s)}\n"
             .formatted(recipe("${long:val(3)}"), recipe("${minorUnits(${body[total]}, 2)}"));
@@ -244,7 +244,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void theRouteDumpForHawtioShowsTheOriginalExpressionOfAnEncodedPath() throws Exception {
+  void theConsoleShowsAUrlPathExpressionAsTheUserWroteIt() throws Exception {
     load("- setHeader: {name: CamelHttpPath, simple: '/c/${header.id}'}\n" + CHARGE);
     RouteDefinition route = ((ModelCamelContext) camel).getRouteDefinitions().get(1);
     assertThat(PluginHelper.getModelToXMLDumper(camel).dumpModelAsXml(camel, route))
@@ -410,7 +410,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void instalmentsThatShareAnIdempotencyKeyAreRejectedEvenIfTheRouteCatchesErrors() {
+  void aSecondRequestWithTheSameIdempotencyKeyFailsTheCallDespiteACatchBlock() {
     payload = INSTALMENTS;
     String caught =
         """
@@ -444,7 +444,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void requestsToDifferentPathsWithTheSameIdempotencyKeyRunWithAWarning() {
+  void usingOneIdempotencyKeyForTwoUrlPathsCausesAWarning() {
     assertThat(load("- to: PROVIDER/orders\n" + CHARGE))
         .singleElement()
         .returns(5, Finding::line)
@@ -465,7 +465,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteThatMakesNoRequestHasNoResponseUnlessItSetsOne() {
+  void aCallRouteThatSendsNoRequestReturnsNullUnlessItSetsABody() {
     String skipped =
         UNMARSHAL
             + "- filter: {simple: \"${body[total]} == 0\", steps: [to: 'PROVIDER/charges']}\n";
@@ -500,7 +500,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteGetsAWarningIfItAssumesThatARequestInheritsThePreviousResponseOrPath() {
+  void aRouteIsWarnedThatARequestDoesNotReuseThePreviousResponseBodyOrUrlPath() {
     String lookup = "- to: PROVIDER/customers?httpMethod=GET\n";
     assertThat(load(lookup + CHARGE))
         .singleElement()
@@ -519,7 +519,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void requestsInAlternativeBranchesGetNoWarningsMeantForConsecutiveRequests() {
+  void requestsInDifferentBranchesOfAChoiceCauseNoWarning() {
     assertThat(
             load(
                 """

@@ -127,7 +127,8 @@ class RequestValuesTest extends CallRouteFixture {
           setHeader: {name: CamelHttpN, simple: '$V'} ;; body := ${map(a, ${header.CamelHttpN}, b, ${env.NONE})} | 1 | {"a":1,"b":null}
           Content-Type := text/plain ;; body := [$V]                 | "a\\"" | [a"]
           """)
-  void aBodyThatAnOlderVersionSentCorrectlyIsUnchanged(String steps, String value, String body) {
+  void requestBodiesThatWereValidInOlderVersionsAreStillSentUnchanged(
+      String steps, String value, String body) {
     assertThat(send(steps, value).body()).isEqualTo(body);
   }
 
@@ -237,7 +238,7 @@ class RequestValuesTest extends CallRouteFixture {
   }
 
   @Test
-  void anHtmlMailCanContainALinkWithAnAppsUrlScheme() {
+  void anHtmlMailCanContainALinkWithACustomUrlScheme() {
     String whole = "<a href=\"${html(${body[link]})}\">";
     assertThat(MAIL).contains(whole);
     String parts = MAIL.split("## Link to an app\n")[1].split("```(html\n)?")[1].strip();

@@ -35,7 +35,8 @@ class SharedTokenTest {
   }
 
   @Test
-  void theBackoffGrowsToTenMinutesIfEveryTokenIsRefused() throws IOException {
+  void theDelayBetweenTokenFetchesGrowsToTenMinutesIfTheServiceRejectsEveryToken()
+      throws IOException {
     for (; now.getEpochSecond() < 2400; now = now.plusSeconds(1)) {
       token.answered(token.get(this::fetch), 401);
     }
@@ -43,7 +44,7 @@ class SharedTokenTest {
   }
 
   @Test
-  void anIssuerThatIsUnavailableIsAskedEveryThirtySeconds() {
+  void anUnavailableTokenServerIsRetriedEveryThirtySeconds() {
     for (; now.getEpochSecond() < 130; now = now.plusSeconds(1)) {
       assertThatThrownBy(() -> token.get(() -> "down" + fetch())).isInstanceOf(IOException.class);
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that templates escape their values, and work the same from a file as inline. */
+/** Tests that inline and file templates both escape the values inserted into them. */
 class TemplateTest extends CallRouteFixture {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,10 +30,6 @@ class TemplateTest extends CallRouteFixture {
   private static final String NAME = "Müller & Söhne <\"Einkauf\">\\";
   private static final String ESCAPED = "Müller &amp; Söhne &lt;&quot;Einkauf&quot;&gt;\\";
 
-  /**
-   * Asserts that a template produces the same request inline as from a file, and returns that
-   * request. The word TEXT in {@code steps} marks where the template goes.
-   */
   private Request send(String steps, String template, String value) throws IOException {
     payload = JSON.writeValueAsString(Map.of("v", value));
     Path file = Files.writeString(topicDir.resolve("template"), "\uFEFF" + template + "\n");
@@ -94,7 +90,7 @@ class TemplateTest extends CallRouteFixture {
         "{uri: language, parameters: {languageName: simple, resourceUri: 'file:FILE'}}",
         "'language:simple:{\"item\":\"${body[v]}\"}'"
       })
-  void aLanguageEndpointEscapesValuesAndReadsItsFileWhenTheRouteIsLoaded(String uri)
+  void aTemplateFileInACamelLanguageEndpointIsReadAtLoadTimeAndEscapesValues(String uri)
       throws IOException {
     Path file = topicDir.resolve("request.json");
     payload = "{\"v\": \"24\\\" ä\"}";
@@ -156,7 +152,8 @@ class TemplateTest extends CallRouteFixture {
           FORM, KEEP, {setBody: {simple: 'name=${body[v]}&html=${variable.a}'}}            | <p title="VALUE">VALUE</p>
           FORM, KEEP, {setBody: {simple: '${map(name, ${body[v]}, html, ${variable.a})}'}} | <p title="VALUE">VALUE</p>
           """)
-  void htmlIsEscapedOnceOnItsWayIntoJsonOrAForm(String steps, String template) throws IOException {
+  void aValueInHtmlIsNotDoubleEscapedWhenTheHtmlIsSentInJsonOrAForm(String steps, String template)
+      throws IOException {
     Request request =
         send(
             steps.replace("FORM", FORM).replace("KEEP", "{setVariable: {name: a, simple: TEXT}}"),

@@ -62,7 +62,7 @@ class SourceTablesTest {
   }
 
   @Test
-  void oneSchemaDescribesEveryTableOfAWildcard() throws IOException {
+  void oneSchemaFileCoversAllTablesThatMatchAWildcardTableName() throws IOException {
     Path folder = topic("invoices", "csv", "id\nA\n");
     Files.writeString(folder.resolve("query.sql"), "SELECT * FROM `marts.customers*`");
     Files.writeString(folder.resolve("marts.customers_eu.json"), "{\"id\": \"B\"}");

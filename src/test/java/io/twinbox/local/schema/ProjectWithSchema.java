@@ -57,7 +57,6 @@ abstract class ProjectWithSchema {
     file("business-tables.sql", sql);
   }
 
-  /** Runs a command, asserts its exit code, and returns its output with relative paths. */
   String run(int exitCode, String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);

@@ -74,7 +74,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void aHandlerInheritsPermissionsFromTwinboxConsumeAndFromRolesInADump() throws IOException {
+  void aHandlerInheritsThePermissionsOfRolesGrantedToItsDatabaseUser() throws IOException {
     tables(
         "CREATE TABLE line (id serial, item text); ALTER TABLE line OWNER TO app; ALTER TABLE line_id_seq OWNER TO app");
     file("store.sql", "INSERT INTO line (item) SELECT :#item FROM outbox_put('stock', '{}')");
@@ -123,7 +123,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void rowSecurityThatStopsTheHandlerIsAWarning() throws IOException {
+  void theTestCommandWarnsIfRowLevelSecurityWouldBlockTheHandler() throws IOException {
     tables("CREATE TABLE line (item text); ALTER TABLE line ENABLE ROW LEVEL SECURITY");
     file("business-grants.sql", INSERT);
     assertThat(run(0, "test"))
@@ -140,7 +140,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void aHandlerMayCancelAnEventButTheCheckCommandWarnsIfItDiscardsOne() throws IOException {
+  void theCheckCommandWarnsIfAHandlerCallsOutboxDiscardInsteadOfOutboxCancel() throws IOException {
     file("business-grants.sql", INSERT);
     file(
         "store.sql",

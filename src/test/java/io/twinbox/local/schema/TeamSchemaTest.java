@@ -16,7 +16,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   private static final String LINE = "CREATE TABLE line (item text);\n";
 
   @Test
-  void aDumpMayNameItsDatabaseAndRolesThatDoNotExist() throws IOException {
+  void aSchemaDumpLoadsEvenIfItRefersToAMissingDatabaseOrRole() throws IOException {
     tables(
         """
         \\restrict abc
@@ -153,7 +153,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void aBaselineReplacesTheMigrationsUpToItsVersion() throws IOException {
+  void aFlywayBaselineScriptReplacesTheMigrationsUpToItsVersion() throws IOException {
     tables("\\ir ../db");
     file("../db/V1__old.sql", "Not SQL");
     file("../db/B2__all.sql", "CREATE TABLE line ()");
@@ -214,7 +214,7 @@ class TeamSchemaTest extends ProjectWithSchema {
   }
 
   @Test
-  void theDownPartsOfMigrationsAreLeftOut() throws IOException {
+  void theRollbackSectionsOfMigrationFilesAreNotRun() throws IOException {
     file("1.sql", "-- +goose Up\nCREATE TABLE line ()\n-- +goose Down\nDROP TABLE line;");
     file(
         "2.sql",
