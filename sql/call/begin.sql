@@ -1,11 +1,11 @@
 -- Records the start of a message's call, and returns what is known about earlier attempts. Returns no row while the database is on hold.
 WITH attempt AS MATERIALIZED (
   SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
-         -- Twinbox 0.5.0 built requests from SQL lookups differently, and did not save their parameters. A retry of a call that it began could
-         -- therefore send a different request. Prevent that retry by reporting the route as changed.
+         -- Only Twinbox 0.5.0 filled the column "lookups". It built requests differently, so a retry of its call could send a different request.
+         -- Report the route as changed, which blocks the retry.
          route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
-         -- The setting repeat-call=0s means that the call must not be repeated. call_begin records that in at_most_once, but its write is not
-         -- visible within this statement, so check the setting too.
+         -- Also check the setting repeat-call=0s (never repeat a call), because this statement cannot see the value that call_begin has just
+         -- written to at_most_once.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
          final_error, partly_done, call_doubt_reason(doubt) AS doubt
   FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))

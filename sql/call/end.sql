@@ -1,8 +1,8 @@
--- Records the outcome of a call after an attempt that did not apply the message. Never overwrites a response that an operator has set.
+-- Saves the result of an external call when its message could not be applied. Keeps any existing response, as an operator may have set it.
 UPDATE transactional_inbox_call
 SET answer = coalesce(answer, :#response),
-    -- open_calls counts the attempts that the external service may have acted on, so subtract this attempt if the service did not. Do so
-    -- only while the attempt is still in the array "running", so that a retry of this statement does not subtract twice.
+    -- If the external service did not act on this attempt, remove it from open_calls, the count of attempts that may have had an effect. The check
+    -- of "running" keeps a retry of this statement from subtracting twice.
     open_calls = CASE WHEN :#notCarriedOut AND :#callBegan = ANY (running) THEN greatest(open_calls - 1, 0) ELSE open_calls END,
     partly_done = partly_done OR :#partlyDone AND open_calls > 0,
     final_error = coalesce(final_error, CASE WHEN at_most_once AND :#dead AND NOT :#notCarriedOut THEN left(:#reason, 4000) END),

@@ -1,5 +1,5 @@
--- Saves the rows that a call has looked up, so that a retry sends the same request. Does nothing if a concurrent attempt has saved different
--- rows. Also does nothing if such an attempt has finished, because the rows could then include this message's own changes.
+-- Saves the results of a call's SQL queries, so that a retry sends the same request. Does nothing if a concurrent attempt has saved different
+-- results, or has already finished. In the latter case, its handler may have changed the queried rows.
 UPDATE transactional_inbox_call
 SET kept_rows = coalesce(kept_rows, '{}') || (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', coalesce(CAST(kept_rows -> name -> 'uses' AS int), 0) + 1))

@@ -1,5 +1,4 @@
--- Records a hash of the settings that the consumer's call uses, and when they changed. If no hash was recorded before, for example after an
--- upgrade, the settings do not count as changed.
+-- Records a hash of a consumer's call settings, and the time at which they changed. Recording the first hash does not count as a change.
 UPDATE transactional_inbox_consumer
 SET settings_version = :hash,
     settings_changed_at = CASE WHEN settings_version IS NOT NULL THEN now() END

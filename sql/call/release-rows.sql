@@ -1,5 +1,5 @@
--- Deletes the saved results of a request's SQL lookups when the external service has not acted on the request. Keeps the results that
--- another attempt of the same call is using.
+-- Deletes a call's cached SQL results after a request that had no effect, so that the retry reads current data. Keeps results that another attempt
+-- uses.
 UPDATE transactional_inbox_call
 SET kept_rows = (
   SELECT jsonb_object_agg(name, lookup || jsonb_build_object('uses', uses))

@@ -1,4 +1,4 @@
--- Records that the call of a republished event may already have been made, because a restore may have erased the record of the call.
+-- Marks a republished event's external call as possibly made, because a database restore may have erased the record of an earlier call.
 INSERT INTO transactional_inbox_call (consumer, idempotency_key, called_at)
 SELECT :consumer, :key, CAST(:since AS timestamptz)
 WHERE NOT EXISTS (

@@ -1,5 +1,5 @@
--- Returns the name of a type's base type, with domains resolved and without the schema: int4, or _int4 for an array. For an enum or another
--- non-base type, returns the oid, because a name such as "date" or "_x" would be mistaken for a built-in type.
+-- Returns the name of a type with domains resolved, such as int4, or _int4 for an array. For types such as enums, returns the oid instead, because a
+-- user's enum named "date" would be mistaken for the built-in type.
 WITH RECURSIVE chain (oid, prefix, depth) AS (
   SELECT CAST(? AS oid), '', 0
   UNION ALL

@@ -1,6 +1,5 @@
--- Cancels this process's statements that have waited too long for a lock, and its other statements that wait for the same transaction. One
--- retry of a stored message at a time may wait longer, because with short waits it might never get a busy lock. Returns a row for each
--- waiting statement.
+-- Cancels this process's statements that have waited too long for a lock, and returns a row for each waiting statement. The longest-waiting
+-- retry of a stored message gets more time, because it might otherwise never get a busy lock.
 WITH waiting AS (
   SELECT pid, patience, may_stay, clock_timestamp() - waitstart AS waited, pg_blocking_pids(pid) AS blockers
   FROM unnest(:pids, :patience, :mayStay) AS ours (pid, patience, may_stay)

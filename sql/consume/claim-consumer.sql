@@ -1,6 +1,5 @@
--- Leases the consumer's name for this process's subscription, unless another subscription has used the name in the last minute. Also
--- records the consumer's call settings and retention, because the command restore cannot read the consumer's folder. The parameters for
--- route_version and files_version are NULL until the folder has been loaded.
+-- Reserves the consumer's name for this subscription, unless another subscription has used it in the last minute.
+-- Also saves the consumer's settings for the command `restore`, which cannot read the consumer's folder.
 INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at, repeat_call, route_version, files_version, call_changed_at, longest_retention)
 VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now(), make_interval(days => ?))
 ON CONFLICT ON CONSTRAINT transactional_inbox_consumer_pkey
@@ -14,5 +13,5 @@ DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at
                                       AND (known.route_version, known.files_version) IS DISTINCT FROM (excluded.route_version, excluded.files_version)
                                      THEN now() ELSE known.call_changed_at END
 WHERE known.subscription = excluded.subscription
-   -- After a database restart, give the subscription that owns the consumer's name a minute to renew its lease.
+   -- Let another subscription take over a consumer name that has been unused for a minute. Database downtime does not count.
    OR greatest(known.seen_at, pg_postmaster_start_time()) < now() - interval '1 minute'

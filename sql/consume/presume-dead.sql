@@ -1,4 +1,4 @@
--- Marks a message as a dead letter before an attempt that may crash the process. If the process survives, it records the real result.
+-- Marks a message as a dead letter in advance, so that it is not retried if it crashes the process. Otherwise the real result replaces the mark.
 UPDATE transactional_inbox_dead_letter
 SET due_at = 'infinity',
     reason = ?,

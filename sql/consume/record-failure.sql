@@ -1,10 +1,9 @@
--- Records why applying a stored message failed, and when to retry it. Runs after the handler's rollback. Attempts are counted when they begin,
--- except for first attempts begun by take-stored.sql, which are counted here.
+-- Records why applying a stored message failed, and when to retry it. Runs after the handler's rollback. Also counts the message's first
+-- attempt, because take-stored.sql does not.
 UPDATE transactional_inbox_dead_letter
 SET attempts = CASE
                  WHEN :#attempts > 0 THEN greatest(attempts, 1)
-                 -- This failure does not count towards max-attempts, so undo the increment that was made before the attempt. Keep the count
-                 -- below the maximum, so that a replayed dead letter is retried too.
+                 -- This kind of failure does not use up an attempt. Always leave one attempt, so that even a replayed dead letter is retried.
                  ELSE least(greatest(attempts, 1), CAST(:#${properties:twinbox.consume.max-attempts} AS int)) - 1
                END,
     failures = least(failures + 1, :#maxFailures),
@@ -16,8 +15,7 @@ SET attempts = CASE
                  THEN 'infinity'
                ELSE greatest(inbox_next_attempt(least(failures + 1, :#maxFailures)), now() + :#minPause * interval '1 millisecond')
              END,
-    -- Starting the attempt cleared the flag key_assigned. Restore it, so that an operator can still correct a manually assigned message
-    -- key.
+    -- Put back the flag that this attempt cleared, so that an operator can still correct a manually assigned message key.
     key_assigned = :#keyAssigned
 WHERE id = :#id
   AND discarded_at IS NULL

@@ -3,7 +3,7 @@
 SELECT concat_ws(
   '; ',
   'RESET ALL',
-  -- SET SESSION AUTHORIZATION resets the role too, but is slower than SET ROLE. Use it only for superusers, who can switch users.
+  -- Only a superuser can switch the session's user, so skip the slow SET SESSION AUTHORIZATION for everybody else.
   (SELECT CASE WHEN rolsuper THEN format('SET SESSION AUTHORIZATION %I', rolname) ELSE 'SET ROLE NONE' END
    FROM pg_roles
    WHERE rolname = session_user),
@@ -12,7 +12,7 @@ SELECT concat_ws(
          string_agg(format(', pg_catalog.set_config(%L, %L, false)', name, current_setting(name)), '')))
 FROM pg_settings
 WHERE source = 'session'
-  -- Skip settings that have their default value. Flyway sets and restores some, so PostgreSQL lists them as set by the session.
+  -- Skip settings that have their default value. PostgreSQL lists them here if Flyway has changed them and changed them back.
   AND setting IS DISTINCT FROM reset_val
   AND name !~ '^transaction_'
   -- Skip lock_timeout, because the pool's connection-init-sql runs after the reset and sets it.

@@ -5,8 +5,8 @@ WITH counted_by_earlier_versions AS (
     AND idempotency_key = CAST(:#key AS text)
 ),
 earlier AS (
-  -- Deleting a stored message makes the next one with its ordering key due. So lock the previous message until the new one is committed, or the
-  -- new one would be missed. Skip a message that is already being deleted.
+  -- Lock the previous stored message with this ordering key. If it were deleted before the new message is committed, nothing would ever release the
+  -- new one from waiting behind it. SKIP LOCKED ignores a message that is already being deleted.
   SELECT id
   FROM transactional_inbox_dead_letter
   WHERE consumer = :#${properties:twinbox.consumer}

@@ -1,7 +1,5 @@
--- Returns a fingerprint of the tables that an SQL statement uses. It changes when their columns change, or when any function is created or
--- dropped.
--- If the caller passes no tables, uses those that this transaction has locked and whose names appear in the statement. The fingerprint uses
--- table names instead of OIDs, so that it is the same for identical tables in each tenant's schema, and for a recreated temporary table.
+-- Returns a fingerprint that changes when the columns of an SQL statement's tables change, or when any function is created or dropped.
+-- It uses table names instead of OIDs, so that identical tables, such as per-tenant or recreated temporary ones, have the same fingerprint.
 SELECT CAST(tables AS text) AS tables,
        concat((SELECT md5(string_agg(concat_ws(' ', relname, attname, atttypid), ',' ORDER BY relname, attrelid, attnum))
                FROM pg_class

@@ -1,4 +1,4 @@
--- Inserts a batch's message keys into the inbox, like take-key.sql. Returns a row for each message that need not wait for an earlier one.
+-- The batch version of take-key.sql. Inserts message keys into the inbox, except for messages that must wait for an earlier message.
 WITH message AS (
   SELECT key, position
   FROM unnest(:keys, :orderingKeys) WITH ORDINALITY AS m (key, ordering_key, position)

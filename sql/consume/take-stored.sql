@@ -1,6 +1,5 @@
--- Begins to apply a stored message. Inserts its key into the inbox, and deletes the message and the record of its call.
--- Also claims the next message of the same ordering key, without incrementing its attempt count yet. A next message that is large or has
--- failed before is left to take.sql.
+-- Begins to apply a stored message, by inserting its key into the inbox and deleting the message and its call record.
+-- Also claims the next message with the same ordering key, unless that message is large or has been tried before.
 WITH key AS (
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (:consumer, :key)
@@ -28,8 +27,8 @@ next AS (
     AND NOT key_assigned
   RETURNING *, set_config('twinbox.took_next_of', CAST(:id AS text), true)
 ),
--- PostgreSQL runs this DELETE last, because no other CTE reads it. The id alone is not enough, because ids can be reused after a database
--- restore. num_nulls replaces IS NULL, which could make PostgreSQL scan a partial index instead of looking up the id.
+-- This DELETE runs last, because nothing reads its result. It also compares the message key, because a restore can cause ids to be reused.
+-- Writing IS NULL instead of num_nulls could make PostgreSQL choose a slower index.
 stored AS (
   DELETE FROM transactional_inbox_dead_letter WHERE id = :id AND idempotency_key = :key AND num_nulls(discarded_at) = 1
 )

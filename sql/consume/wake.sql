@@ -1,6 +1,5 @@
--- Unblocks ordering keys that are stuck, by making their first stored message due. There are two cases. The message may be waiting for an
--- earlier one that is gone, for example because the tables were restored without their triggers. Or it may be a dead letter whose event has
--- since been applied through another delivery.
+-- Makes the first stored message of an ordering key due if it blocks the key for no reason. That happens if it waits for a message that no
+-- longer exists, or if it is a dead letter whose event has since been applied.
 WITH RECURSIVE first AS (
   -- Skip from one ordering key to the next in the index, because each key may have thousands of stored messages.
   SELECT CAST('' AS text) COLLATE "C" AS ordering_key, CAST(NULL AS bigint) AS id

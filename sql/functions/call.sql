@@ -33,16 +33,9 @@ AS $$ SELECT call_decide('share', ids, reason, ARRAY(SELECT answer FROM unnest(i
 -- Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no row if no call is
 -- due, because the message is already applied, discarded, stored for a retry, or waiting behind an earlier message.
 
--- Parameters and results of call_begin:
---   waits_for      the ordering key whose stored messages hold this message back
---   stored         whether the attempt is for a stored message, rather than a delivery from Pub/Sub
---   its_route      the hash of call.camel.yaml
---   one_suffix     whether at most one step of the route sets the header Idempotency-Key
---   call_key       the idempotency key to send
---   forgotten      whether the service may have forgotten the idempotency key. Also true if repeat-call=0s forbids another attempt,
---                  so that pods of Twinbox 0.5.0 do not repeat the call either.
---   route_changed  whether an earlier attempt that the service may have acted on used another route
---   maybe_busy     whether the service may still be processing an earlier attempt
+-- The result column "forgotten" means that the external service may no longer remember the idempotency key, so a retry is unsafe.
+-- It is also true for a retry with repeat-call=0s, because pods of Twinbox 0.5.0 would otherwise repeat the call.
+-- The parameter one_suffix is true if at most one step of call.camel.yaml sets the header Idempotency-Key.
 CREATE OR REPLACE FUNCTION call_begin(
   its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval)
 RETURNS TABLE (call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
@@ -78,8 +71,8 @@ BEGIN
     RETURN QUERY SELECT its_key, CAST(NULL AS text), now(), false, false, false, began;
     RETURN;
   END IF;
-  -- With repeat-call=0s, a call must never be made twice, so block this attempt if an earlier one may have succeeded. A blocked attempt sends
-  -- nothing, so do not count it in open_calls. That would prevent a retry even if the earlier attempt turns out to have failed.
+  -- Block the retry of an at-most-once call if an earlier attempt may have succeeded. Do not increment open_calls (the attempts that may have
+  -- succeeded), or the call would stay blocked even if the earlier attempt turns out to have failed.
   UPDATE transactional_inbox_call
   SET at_most_once = true
   WHERE consumer = its_consumer
@@ -99,9 +92,8 @@ BEGIN
   SET called_at = CASE WHEN open_calls = 0 THEN now() ELSE called_at END,
       route_version = CASE
                         WHEN open_calls = 0 THEN its_route
-                        -- Twinbox 0.3.0 recorded no route_version, so assume that the route is unchanged. That is unsafe if several steps set
-                        -- the idempotency key, or if the message key is not Latin-1. In those cases, 0.3.0 sent a different idempotency key
-                        -- than a retry would send now.
+                        -- A call begun by Twinbox 0.3.0 has no route_version. Treat its route as unchanged only if a retry would send the same
+                        -- idempotency key as 0.3.0 did. The key differs if several steps set it, or if it is not Latin-1.
                         WHEN route_version IS NULL AND one_suffix AND its_key ~ '^(?! )[ -~\u00A0-\u00FF]*(?<! )$' THEN its_route
                         ELSE coalesce(route_version, '0.3.0')
                       END,
@@ -124,9 +116,9 @@ END
 $$;
 
 -- ==== call_decide
--- Applies an operator's repair to the calls of the given stored messages, retries those messages, and returns their number. The parameter
--- "change" names the repair, such as 'answer' or 'repeat'. A call is skipped unless the view call_rule allows the repair in its state.
--- The array "responses" has the new response for each id. For 'resend', it has a text that the stored response must contain instead.
+-- Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which the view call_rule forbids
+-- the repair. "change" names the repair, such as 'answer' or 'repeat'.
+-- "responses" has the response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response.
 
 CREATE OR REPLACE FUNCTION call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL)
 RETURNS bigint
@@ -145,8 +137,8 @@ DECLARE
   one     record;
   changed text[];
 BEGIN
-  -- Lock the calls and their messages, so that no call begins or is put in doubt during the repair. Lock the calls first, as an attempt does, to
-  -- avoid a deadlock.
+  -- Lock the calls and their messages, so that their state cannot change during the repair. Lock the calls first, because the consumer does so too,
+  -- and the opposite order could deadlock.
   PERFORM FROM transactional_inbox_dead_letter AS l,
     LATERAL (SELECT FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key FOR UPDATE) AS c
   WHERE id = ANY (ids);
@@ -157,9 +149,9 @@ BEGIN
     JOIN inbox_call AS m USING (id)
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c ON true
     WHERE allows && ARRAY[change, split_part(change, ':', 1)]
-      -- The repair 'share' gives many calls the same response. Allow it only for at-most-once calls (repeat-call=0s), because other calls, such
-      -- as payments, each need their own response. The repair 'resend' repeats a call that already has a response. Allow it only if that
-      -- response contains the error text that the operator gave, because any other response may mean success.
+      -- The repair 'share' saves one response for many calls. It requires repeat-call=0s, as other calls, such as payments, need their own
+      -- response.
+      -- The repair 'resend' repeats a call. The call's response must contain the error that the operator named, or the call may have succeeded.
       AND CASE change WHEN 'share' THEN c.at_most_once WHEN 'resend' THEN strpos(c.answer, nullif(response, '')) > 0 ELSE true END
   LOOP
     IF was_made THEN
@@ -175,15 +167,15 @@ BEGIN
           doubt = CASE WHEN doubt IS NOT NULL THEN 'settled' END
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF change = 'same-account' THEN
-      -- The operator has confirmed that the new settings use the same account at the external service, so record them with the call. Its
-      -- outcome stays unknown, so Twinbox still refuses to repeat the call if it is too old or its route's files were edited.
+      -- The operator has confirmed that the new settings use the same account at the external service. So the change of settings no longer blocks a
+      -- retry. All other checks before a retry still apply.
       UPDATE transactional_inbox_call
       SET settings_version = (SELECT settings_version FROM transactional_inbox_consumer WHERE consumer = one.consumer),
           settings_changed = false
       WHERE consumer = one.consumer AND idempotency_key = one.key;
     ELSIF one.is_in_doubt THEN
-      -- The operator is replaying a message whose external call may have been made before a database restore. Unblock it, but keep its outcome
-      -- unknown (open_calls), so that the call is repeated only while the service still remembers its idempotency key.
+      -- The operator is replaying a call that may have been made before a restore. Leave its outcome unknown, so that Twinbox still refuses to
+      -- repeat it once the service has forgotten its idempotency key.
       UPDATE transactional_inbox_call SET doubt = 'settled' WHERE consumer = one.consumer AND idempotency_key = one.key;
     END IF;
     UPDATE transactional_inbox_dead_letter SET replay = true, call_was_found = call_was_found OR was_made WHERE id = one.id;
@@ -200,9 +192,9 @@ END
 $$;
 
 -- ==== call_doubt
--- Blocks the calls of the given stored messages if they may have been made before a restore. Marks each call as in doubt, turns its message
--- into a dead letter, and returns the number of messages.
--- The command `restore` sets "anew", to also block old messages, and calls that an operator has resolved after an earlier restore.
+-- Turns the given stored messages into dead letters if their external calls may have been made before a restore. Marks those calls as in doubt, and
+-- returns the number of messages.
+-- If "anew" is true, as in the command `restore`, it also covers old messages, and ignores what operators decided after earlier restores.
 
 CREATE OR REPLACE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
 RETURNS bigint
@@ -212,8 +204,8 @@ SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
 AS $$
-  -- Detect a consumer that had done no work when the backup was taken. An operator may since have told it to skip the calls for past events
-  -- (with `inbox-history`), and the restore has erased that decision.
+  -- Detect a consumer that had not started work when the backup was taken. The restore may have erased a later run of `inbox-history`, which told
+  -- that consumer to skip the external calls for past events.
   WITH new_consumer AS MATERIALIZED (
     SELECT
     FROM twinbox_restore
@@ -240,7 +232,7 @@ AS $$
     CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS stored
     LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS call ON true
     LEFT JOIN transactional_inbox_consumer AS recorded ON recorded.consumer = its_consumer
-    -- Compute the earliest time at which the call may have been made. It is NULL if no database restore has put the call in doubt.
+    -- Find the earliest time at which the external service may have been called. It is NULL if no restore affects this message.
     CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, stored.attributes, known_at), CASE WHEN anew THEN known_at END)
                         FROM coalesce(stored.published_at, stored.last_dead_at) AS known_at OFFSET 0) AS doubt (since)
   ),
@@ -248,8 +240,8 @@ AS $$
     SELECT id, key, since, route_version, files_version,
            CASE
              WHEN may_have_had_another_id OR may_have_been_waived THEN 'unclear'
-             -- Only a call marked 'recent' is safe to repeat with the same idempotency key. A dead letter's call is never marked 'recent',
-             -- because an operator may have repeated it with a new idempotency key after the backup was taken.
+             -- Mark the call as 'old', which means unsafe to repeat. This includes every dead letter, because an operator may have repeated its
+             -- call with a new idempotency key, and the restore has erased that key.
              WHEN is_dead_letter OR key_may_have_expired OR call_has_changed THEN 'old'
              ELSE 'recent'
            END AS doubt
@@ -258,8 +250,7 @@ AS $$
       AND can_be_marked
       AND NOT is_in_inbox
       AND NOT has_response
-      -- Do not mark a dead letter as in doubt if it has no recorded attempt or call. It runs only if an operator replays it, and this check is
-      -- repeated then.
+      -- Skip dead letters that were never attempted. If an operator replays one, Twinbox checks then whether its call may have been made.
       AND (NOT is_dead_letter OR was_attempted OR has_call)
   ),
   marked_calls AS (
@@ -270,8 +261,7 @@ AS $$
     DO UPDATE SET doubt = excluded.doubt,
                   called_at = least(call.called_at, excluded.called_at),
                   open_calls = call.open_calls + 1,
-                  -- If the call had not been made at the time of the backup, forget which settings it used. It may have been made after the
-                  -- backup, with other settings.
+                  -- Clear the recorded settings of a call that the backup shows as not made. It may have been made later, with different settings.
                   settings_version = CASE WHEN call.open_calls > 0 THEN call.settings_version END,
                   -- After a restore, clear the list of running attempts. It comes from the backup, so those attempts have long ended.
                   running = CASE WHEN anew THEN '{}' ELSE call.running END,
@@ -302,8 +292,8 @@ AS $$
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
          || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
-  -- The external service's list of calls must include one from before the first call in doubt, to prove that the list starts early enough. Not
-  -- every message makes a call, so start ten applied messages earlier.
+  -- Ask for an export that starts ten applied messages earlier than needed. It then probably contains an older call, which proves that the export
+  -- reaches back far enough.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
                      ORDER BY created_at DESC LIMIT 10) AS earlier ON true
 $$;
@@ -323,8 +313,8 @@ RETURN 'Restored. The call ' || CASE doubt
 END;
 
 -- ==== call_doubt_start
--- Returns the earliest time at which a consumer may have made a call whose record a restore has erased. This also covers messages that have
--- not been delivered again yet.
+-- A restore erases the records of recent external calls. Returns the earliest time at which the consumer may have made such a call, even if its
+-- message has not been redelivered yet.
 
 CREATE OR REPLACE FUNCTION call_doubt_start(its_consumer text)
 RETURNS timestamptz
@@ -332,8 +322,8 @@ LANGUAGE sql
 STABLE
 SET search_path FROM CURRENT
 AS $$
-  -- Never return a time after the backup, because a call may be older than its message suggests. This happens when a publisher other than Twinbox
-  -- resends an event. The message then shows only the new publish time.
+  -- Go back at least to the time of the backup, because a call's estimated time can be too late. The estimate uses the message's publish time,
+  -- which is reset when a publisher other than Twinbox resends the event.
   SELECT least(first, (SELECT min(backup) FROM twinbox_restore WHERE doubt_until >= first),
                       (SELECT max(backup) FROM twinbox_restore WHERE doubt_until > now() - interval '35 days' AND first IS NULL))
   FROM (SELECT min(called_at)
@@ -343,9 +333,8 @@ AS $$
 $$;
 
 -- ==== call_files_changed
--- Returns whether the files that a call uses (templates, helper routes and jars) have changed since an earlier attempt that may have
--- succeeded. If there was no such attempt, records the hash of the current files. Call this function after call_begin, in the same
--- transaction.
+-- Returns whether a call's templates, helper routes or jars have changed since an earlier attempt that may have succeeded. Without such an attempt,
+-- saves their hash for the next comparison. Must run after call_begin, in the same transaction.
 
 CREATE OR REPLACE FUNCTION call_files_changed(its_consumer text, its_key text, its_files text)
 RETURNS boolean
@@ -363,8 +352,8 @@ $$;
 -- ==== call_forget_lookups
 -- A trigger that deletes a call's stored lookup results once the call is known not to have been made, so that the next attempt reads current data.
 
--- Version 0.5.0 saves the results of a call's SQL lookups in the column "lookups", and later versions in kept_rows. If both are set, two
--- versions have each run the lookups. Raise an error, because they could send different requests with the same idempotency key.
+-- Fail if both version 0.5.0 (column "lookups") and a later version (kept_rows) have saved query results for this call. The two versions could send
+-- different requests with the same idempotency key.
 CREATE OR REPLACE FUNCTION call_forget_lookups()
 RETURNS trigger
 LANGUAGE plpgsql
@@ -400,7 +389,7 @@ LANGUAGE plpgsql
 SET enable_seqscan TO off
 AS $$
 BEGIN
-  -- Lock the call's row, so that call_begin waits for this transaction. If there is no row, inserting and deleting one has that effect too.
+  -- Lock the call's row, so that the call cannot begin during this transaction. If the row is missing, insert and delete it to lock its key.
   INSERT INTO transactional_inbox_call (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
   ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey DO UPDATE SET answer = NULL WHERE false;
@@ -419,9 +408,8 @@ END
 $$;
 
 -- ==== call_repeat
--- Repeats the calls of stored messages with a new idempotency key. If never_made is false, it repeats calls that the service has refused.
--- If it is true, it repeats calls with an unknown outcome, which the operator has found were never made. Skips a call if one of its
--- requests has succeeded.
+-- Retries calls that the external service has refused, with a new idempotency key. With never_made, it instead retries calls that an operator
+-- has confirmed never took effect. Calls that have partly succeeded are skipped.
 
 CREATE OR REPLACE FUNCTION call_repeat(ids bigint[], never_made boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
@@ -443,9 +431,8 @@ AS $$
 $$;
 
 -- ==== call_settings_changed
--- Returns whether a retry of a call might use different settings, such as another URL, than an earlier attempt that may have succeeded. If not,
--- records the current settings. If so, marks the call as blocked by its settings, provided that is_repeatable is true, which means that nothing
--- else prevents the retry. Run this function after call_begin, in the same transaction.
+-- Returns whether a call's settings, such as its URL, may have changed since an earlier attempt that may have succeeded. Also records the result.
+-- Pass is_repeatable as false if something else already blocks the retry. Must run after call_begin, in the same transaction.
 
 CREATE OR REPLACE FUNCTION call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean)
 RETURNS boolean
@@ -458,8 +445,8 @@ BEGIN
   SELECT CASE
            WHEN open_calls = 1 THEN false
            WHEN settings_version IS NOT NULL THEN settings_version <> its_settings
-           -- A call that was recorded by a restore, by `outbox-republish` or by Twinbox 0.8.0 has no settings_version. So check whether the
-           -- consumer's settings have changed since the call. Allow two minutes for pods with the old settings to stop.
+           -- This call's settings were not recorded, for example because a restore created its row. So check whether the consumer's settings have
+           -- changed since the call. Allow two minutes for pods with the old settings to stop.
            ELSE EXISTS (SELECT FROM transactional_inbox_consumer
                         WHERE consumer = its_consumer AND (settings_version <> its_settings OR settings_changed_at + interval '2 minutes' >= called_at))
          END
@@ -475,31 +462,30 @@ END
 $$;
 
 -- ==== call_settle
--- Records that calls in doubt after a restore were not made, and retries their messages with the same idempotency keys. The retry skips the call
--- if "waive" is true, or if the call was waived earlier.
+-- Retries messages after a restore, once an operator has confirmed that their external calls were never made. The calls keep their idempotency
+-- keys. If "waive" is true, now or in an earlier repair, the messages are applied without making the calls.
 
 CREATE OR REPLACE FUNCTION call_settle(ids bigint[], waive boolean, reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide(CASE waive WHEN true THEN 'waive' WHEN false THEN 'make-all' END, ids, reason) $$;
 
 -- ==== call_start_over
--- Repeats calls with an unknown outcome from their first request, with a new idempotency key, even if some requests have succeeded.
+-- Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that have succeeded.
 
 CREATE OR REPLACE FUNCTION call_start_over(ids bigint[], reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('start-over', ids, reason) $$;
 
 -- ==== call_state
--- Returns the state of a stored message's call, such as 'unknown, partly done'. The view call_rule lists all states. The view inbox_message
--- shortens a state to its first part, here 'unknown'.
+-- Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all states.
 
 CREATE OR REPLACE FUNCTION call_state(l transactional_inbox_dead_letter, c transactional_inbox_call)
 RETURNS text
 LANGUAGE sql
 STABLE
 RETURN CASE
-  -- Version 0.3.0 saved the service's response in the message's attributes, where a repair cannot delete it. So report the response as 'in
-  -- use', a state in which operators cannot repeat the call.
+  -- Operators must not repeat a call whose response was saved by version 0.3.0, because repairs cannot delete that response. The state 'in use'
+  -- prevents the repeat.
   WHEN strpos(CAST(l.attributes AS text), '"CamelTwinboxAnswer"') > 0 THEN 'carried out, in use'
   WHEN c.consumer IS NULL THEN CASE WHEN l.due_at = 'infinity' AND l.attempts = 0 THEN 'none, untried' ELSE 'none' END
   WHEN call_is_in_flight(c.running, c.last_called_at, l.last_dead_at) THEN CASE WHEN c.answer IS NULL THEN 'in flight' ELSE 'carried out, in use' END
@@ -507,8 +493,8 @@ RETURN CASE
   WHEN c.doubt <> 'settled' THEN 'unknown, in doubt' || CASE
     WHEN c.doubt = 'recent' AND c.partly_done THEN ', recent, partly done'
     WHEN c.partly_done THEN ', partly done'
-    -- A call that was already failing in the backup gets its own state. An operator may have retried it with a new idempotency key, which the
-    -- restored database does not know.
+    -- Flag calls that were already failing when the backup was taken. An operator may since have retried them with a new idempotency key, which the
+    -- restore has erased.
     WHEN c.doubt = 'recent' AND l.attempts + l.failures > 0 THEN ', recent, was failing'
     WHEN c.doubt = 'recent' THEN ', recent'
     WHEN c.doubt = 'unclear' AND NOT c.waived THEN ', unclear'

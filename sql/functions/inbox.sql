@@ -26,7 +26,7 @@ END
 $$;
 
 -- ==== inbox_assign_key
--- Assigns a message key to a dead letter that arrived without one, so that it can be replayed. A second call corrects the key. Does nothing if
+-- Sets the message key of a dead letter that arrived without one, so that it can be replayed. Run it again to correct a mistyped key. Does nothing if
 -- the key is already in the inbox.
 
 CREATE OR REPLACE FUNCTION inbox_assign_key(id bigint, key text, reason text)
@@ -103,7 +103,7 @@ AS $$
       AND idempotency_key IS NOT NULL
       AND discarded_at IS NULL
   ),
-  -- Put the message key into the inbox, so that a later delivery is skipped. The insert waits for a delivery that is being applied.
+  -- Put the message key into the inbox, so that later duplicates are skipped. If a duplicate is being applied now, the INSERT waits for it.
   taken AS (
     INSERT INTO transactional_inbox (consumer, idempotency_key)
     SELECT consumer, idempotency_key
@@ -135,9 +135,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_doubt_copies
--- Turns stored messages into dead letters if their event could arrive a second time under another id. That can happen after the outbox is
--- restored, because an event without an event_key gets a new id when it is emitted again. The parameter are_fresh is true for messages from
--- Pub/Sub, and false for those copied from an outbox.
+-- After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again with new ids, and would
+-- then be applied twice. Pass are_fresh as true for messages from Pub/Sub, and false for messages copied from an outbox.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean)
 RETURNS bigint
@@ -156,13 +155,12 @@ AS $$
         reason = 'Restored. It has no event_key, so the same event may also come under another id. Discard it if that one has taken effect or will, and otherwise replay it'
     WHERE id = ANY (ARRAY(SELECT (SELECT id FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key)
                           FROM unnest(keys) AS key))
-      -- Skip messages that have been attempted before. New arrivals from Pub/Sub (are_fresh) are not skipped, because their attempt may have failed
-      -- only due to the database restore.
+      -- Exempt messages that were already attempted, unless they have just come from Pub/Sub. Those may have failed only because of the restore.
       AND (are_fresh OR attempts + failures = 0)
       AND inbox_has_random_id(attributes)
       AND idempotency_key = CAST(inbox_event_id(attributes) AS text)
       AND CASE WHEN are_fresh THEN inbox_doubt_since(consumer, attributes, published_at) ELSE inbox_time(attributes, 'outbox_doubt') END IS NOT NULL
-      -- An event that is still in this database's outbox has survived the restore, so it will not be emitted again under another id. Skip it.
+      -- Skip events that the restored outbox still has. Only an event that the restore erased can be emitted again under a new id.
       AND outbox_origin(inbox_event_id(attributes)) IS NULL
     RETURNING id
   )
@@ -170,11 +168,11 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_ends
--- After a restore, a message that may be a repeat is marked as "in doubt", and events that its handler emits inherit the mark. Returns the
--- due time after which messages stop passing the mark on. Otherwise, a chain of events such as monthly renewals would carry it forever.
+-- Returns the cutoff for treating follow-up events as possible duplicates after a restore. A message that is due later does not pass its "in doubt"
+-- mark on to them. Without a cutoff, a chain of events such as monthly renewals would stay in doubt forever.
 
--- After a restore, recurring events such as renewals may be repeated for as long as the period that the restore has erased. Allow 35 more days
--- for events that are due on a calendar date, such as the end of a month.
+-- If a restore erased N days, events that are due up to N days after it may be duplicates. Add 35 days to cover events that are due on a fixed
+-- day of the month.
 CREATE OR REPLACE FUNCTION inbox_doubt_ends(since timestamptz, attributes json)
 RETURNS timestamptz
 LANGUAGE sql
@@ -185,8 +183,7 @@ AS $$
 $$;
 
 -- ==== inbox_doubt_since
--- If a database restore may have erased the record that a message was handled, returns the earliest time at which it could have been handled.
--- Otherwise returns NULL. This affects events that were emitted before the restore ended, or have the attribute outbox_doubt.
+-- Returns the earliest time at which a message may have been handled before a database restore, or NULL if no restore affects the message.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz)
 RETURNS timestamptz
@@ -202,8 +199,8 @@ END
 $$;
 
 -- ==== inbox_doubt_until
--- Returns when the latest restore ended. The consumer may have handled earlier events without the restored database showing it. Returns NULL if
--- there was no restore, or if those events had expired in Pub/Sub before the consumer first started.
+-- Returns when the latest database restore ended. Events from before then may be duplicates, because the restore may have erased their inbox rows.
+-- Returns NULL if there was no restore, or if the consumer is too new to have received such events.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_until(its_consumer text)
 RETURNS timestamptz
@@ -238,7 +235,7 @@ AS $$
 $$;
 
 -- ==== inbox_erase_message
--- Erases one consumer's copy of a message for twinbox_erase, and keeps later deliveries from being applied.
+-- Erases one consumer's copy of a message, and prevents it from being applied if Pub/Sub delivers it again.
 
 CREATE OR REPLACE FUNCTION inbox_erase_message(its_consumer text, its_key text)
 RETURNS void
@@ -248,7 +245,7 @@ DECLARE
   stored    bigint;
   discarded boolean;
 BEGIN
-  -- Put the message key into the inbox, so that the message is never applied. The insert waits for a delivery that is being applied.
+  -- Insert the message key into the inbox, so that later deliveries are skipped. If the handler is running, this waits for it to finish.
   INSERT INTO transactional_inbox (consumer, idempotency_key) VALUES (its_consumer, its_key) ON CONFLICT DO NOTHING;
   IF FOUND THEN
     INSERT INTO transactional_inbox_dead_letter
@@ -283,7 +280,7 @@ IMMUTABLE
 RETURN twinbox_uuid(split_part(split_part(replace(CAST(attributes AS text), '"outbox_id" :', '"outbox_id":'), '"outbox_id":', 2), '"', 2));
 
 -- ==== inbox_find
--- Calls inbox_find with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
+-- An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. Reads that setting from the database.
 
 CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, ids text)
 RETURNS TABLE (id bigint, name text)
@@ -296,9 +293,8 @@ AS $$
 $$;
 
 -- ==== inbox_find
--- Finds the stored messages that an operator's comma-separated list of ids and groups of failures refers to. Searches only the given
--- consumer, except that the row id of a stored message matches in any consumer. An entry that matches nothing is returned in the column
--- "name", with a NULL id.
+-- Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A numeric row id also
+-- finds another consumer's message. Entries without a match are returned with a NULL id.
 
 CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, key_parts text, ids text)
 RETURNS TABLE (id bigint, name text)
@@ -321,8 +317,7 @@ AS $$
 $$;
 
 -- ==== inbox_has_applied
--- Returns whether a consumer had applied any message before the given time. Discarded and erased messages do not count, although their keys are
--- in the inbox: an erased message may never have arrived.
+-- Returns whether a consumer had applied any message before the given time. Ignores inbox entries for discarded or erased messages.
 
 CREATE OR REPLACE FUNCTION inbox_has_applied(its_consumer text, before timestamptz)
 RETURNS boolean
@@ -348,8 +343,7 @@ IMMUTABLE
 RETURN substr(CAST(inbox_event_id(attributes) AS text), 15, 1) = '7' IS TRUE;
 
 -- ==== inbox_is_postponed
--- Returns whether a stored message's next attempt is so far ahead that the clock must have been wrong. The limit exceeds the longest retry
--- delay, even one that a service requests with Retry-After.
+-- Returns whether a stored message's retry is scheduled further ahead than any backoff allows, which means that the clock was wrong.
 
 CREATE OR REPLACE FUNCTION inbox_is_postponed(due_at timestamptz)
 RETURNS boolean
@@ -367,7 +361,7 @@ LANGUAGE plpgsql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
--- Try to insert the key, because a SELECT would miss an uncommitted insert of the same key. The row is deleted before the commit.
+-- Test whether the message key is free by inserting and deleting it. A SELECT would miss another transaction's uncommitted insert.
 BEGIN
   INSERT INTO transactional_inbox (consumer, idempotency_key)
   VALUES (its_consumer, its_key)
@@ -398,7 +392,7 @@ $$;
 -- ==== inbox_knows
 -- Returns whether a consumer has received a message.
 
--- Ignore waived (skipped) calls. An operator can waive a call in advance, so its row does not prove that the message has arrived.
+-- A waived call does not count, because an operator can waive (skip) a call before its message arrives.
 CREATE OR REPLACE FUNCTION inbox_knows(its_consumer text, its_key text)
 RETURNS boolean
 LANGUAGE sql
@@ -475,7 +469,7 @@ AS $$
   not_received AS MATERIALIZED (
     SELECT event FROM keyed WHERE NOT inbox_knows(its_consumer, key)
   ),
-  -- An event that was not found by its message key may be stored under another key, or without one, so scan the consumer's stored messages.
+  -- Also search the stored messages by event id, because a message may have an unexpected message key, or none.
   under_another_key AS (
     SELECT event, l.idempotency_key AS key, l.id
     FROM transactional_inbox_dead_letter AS l
@@ -489,8 +483,7 @@ AS $$
 $$;
 
 -- ==== inbox_next_attempt
--- Returns when to retry a message after the given number of failures. The backoff has jitter, and grows fourfold each time up to 5 minutes, so
--- 10 attempts take about 20 minutes.
+-- Returns the time of a failed message's next attempt. The delay is randomised, and grows fourfold with each failure, up to about 5 minutes.
 
 CREATE OR REPLACE FUNCTION inbox_next_attempt(failures int)
 RETURNS timestamptz
@@ -550,9 +543,8 @@ END
 $$;
 
 -- ==== inbox_pass_on_doubt
--- A trigger that marks a handler's new events as possible duplicates if the handler may already have run for the same message before a restore.
--- Messages that were due after inbox_doubt_ends are exempt. Affected messages are always stored first, and their row is deleted just before the
--- handler runs. That deletion fires the trigger, which passes the mark to pubsub_outbox_enqueue in the variable twinbox.doubt.
+-- A trigger that marks the events that a handler emits as possible duplicates, if the handler may already have emitted them before a restore.
+-- It fires when a stored message is deleted, just before its handler runs. pubsub_outbox_enqueue reads the mark from the variable twinbox.doubt.
 
 CREATE OR REPLACE FUNCTION inbox_pass_on_doubt()
 RETURNS trigger
@@ -571,14 +563,14 @@ BEGIN
   END IF;
   due := least(old.published_at, inbox_time(old.attributes, 'outbox_created_at'), now(),
                (SELECT created_at FROM pubsub_outbox WHERE id = inbox_event_id(old.attributes)));
-  -- A confirmed call shows that the message was handled before the restore, so the events that its handler emits may be duplicates. In that
-  -- case, keep marking such events for longer, counting from when the message was due.
+  -- For a limited period after a restore, the events that handlers emit are marked as possible duplicates. If this message's call is known to have
+  -- been made, its handler may have run before, so start that period no earlier than the message's due time.
   ends := inbox_doubt_ends(greatest(since, CASE WHEN old.call_was_found THEN due END), old.attributes);
   IF due > ends THEN
     RETURN NULL;
   END IF;
-  -- After a restore, follow-up events count as possible duplicates until the time "ends". If this message has waited for an operator, its follow-up
-  -- events are late and could escape that check. So extend "ends" by any waiting time beyond one day.
+  -- The handler's events count as possible duplicates only until the time "ends". If this message was stuck for over a day, its events are late too,
+  -- so postpone "ends" to still cover them.
   ends := ends + greatest(now() - greatest(due, inbox_doubt_until(old.consumer)) - interval '1 day', '0');
   doubt := outbox_doubt(since);
   IF ends > inbox_doubt_ends(since, '{}') THEN
@@ -670,12 +662,10 @@ SET search_path FROM CURRENT
 AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_replay_kind
--- Classifies a replay by how the operator selected the messages, so that the view call_rule can allow or forbid it. The result is the kind
--- that ends in "error" if error_like quotes an error text that a restore writes. Such a replay may also retry messages that the restore has
--- blocked. Do not reword the phrases in the pattern (see ErrorProtocolTest).
+-- Returns whether a replay selects its messages by an error that a restore has written, by id, or in another way. The view call_rule uses this to
+-- decide whether messages that the restore has blocked may be replayed. Do not reword the pattern's phrases (see ErrorProtocolTest).
 
--- Keep common words such as "service" or "key" out of the pattern. An operator might use them to replay messages with an unrelated error, and
--- would then also replay the messages that a database restore has blocked.
+-- Match only phrases that are specific to restore errors, so that an operator's filter for another error cannot unblock restored messages.
 CREATE OR REPLACE FUNCTION inbox_replay_kind(error_like text, has_ids boolean)
 RETURNS text
 LANGUAGE sql
@@ -731,8 +721,8 @@ AS $$
 $$;
 
 -- ==== inbox_restore_calls
--- After a restore, turns a consumer's stored messages into dead letters, because their calls may have been made after the backup. Skips
--- those whose call has a saved response. Only earlier versions of Twinbox use this function. The current version uses call_doubt.
+-- Kept for earlier versions of Twinbox, which use it instead of call_doubt. After a restore, turns stored messages without a saved response into
+-- dead letters, because a retry could repeat their external calls.
 
 CREATE OR REPLACE FUNCTION inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text)
 RETURNS bigint
@@ -742,8 +732,8 @@ SECURITY DEFINER
 AS $$
   WITH doubted AS (
     INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at)
-    -- Record the earliest time at which the call may have been made. If the outbox was restored too, the event's original time is lost, so
-    -- use the time of the backup.
+    -- Record the earliest time at which the call may have been made. If the outbox was also restored, use the time of the backup, because the event
+    -- may have been emitted again with a later timestamp.
     SELECT consumer, key, CASE WHEN with_outbox THEN backup ELSE greatest(backup, published_at) END
     FROM inbox_message
     WHERE consumer = its_consumer
@@ -762,8 +752,8 @@ AS $$
         last_dead_at = now(),
         reason = CASE
                    WHEN l.reason LIKE 'Restored. The call %' THEN l.reason
-                   -- A restored dead letter's call is never safe to repeat. The restore may have erased an operator's decision to discard
-                   -- the message, or to repeat the call with a new idempotency key.
+                   -- Ask the operator to check a dead letter's call at the external service. After the backup, somebody may have discarded the
+                   -- message, or made its call with a new idempotency key.
                    WHEN l.due_at = 'infinity' THEN 'Restored. The call may have been made: look at the service. Before that: ' || l.reason
                    WHEN d.called_at < now() - repeat_call THEN 'Restored. The call may have been made: look at the service'
                    ELSE 'Restored. The call is recent, so it can be repeated with its key'
@@ -793,8 +783,8 @@ AS $$
 $$;
 
 -- ==== inbox_store_history
--- Imports a topic's published events as stored messages of a consumer. Also records which events, published or not, must skip the call to
--- the external service. Does not change messages that the consumer has already received from Pub/Sub or tried to apply.
+-- Gives a consumer a topic's past events, as stored messages. Also records which events must be applied without calling the external service.
+-- Messages that the consumer has already received or tried to apply stay unchanged.
 
 CREATE OR REPLACE FUNCTION inbox_store_history(its_consumer text, events jsonb, reason text)
 RETURNS bigint
@@ -823,7 +813,7 @@ BEGIN
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = e.key OFFSET 0)
     AND (l.id IS NULL
          OR e.message_id IS NOT NULL AND l.reason LIKE 'Restored%' AND l.attempts + l.failures = 0
-            -- If several events share a message key, only one is stored as a message. That event alone decides whether to skip the call.
+            -- Compare the event ids too, so that another event with the same message key cannot change whether this message's call is skipped.
             AND inbox_event_id(l.attributes) IS NOT DISTINCT FROM inbox_event_id(e.attributes));
 
   INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, waived)
@@ -841,10 +831,9 @@ END
 $$;
 
 -- ==== inbox_take
--- Claims the stored messages that are due or marked for replay. Returns them together with the messages that wait behind them in their
--- ordering keys (due_at is NULL).
--- Instead of keeping a lock, a claim counts the attempt and postpones the message by a minute or two. So a message that crashes its process
--- is retried after that time, and finally becomes a dead letter.
+-- Claims the stored messages that are due or marked for replay. Also returns the later messages with the same ordering keys.
+-- A claim holds no lock. It counts an attempt and postpones the message by a minute or two, so a message that keeps crashing its process eventually
+-- becomes a dead letter.
 
 CREATE OR REPLACE FUNCTION inbox_take(its_consumer text, max_attempts int, most int)
 RETURNS SETOF transactional_inbox_dead_letter
@@ -870,8 +859,8 @@ DECLARE
 BEGIN
   -- Commit asynchronously. If a server crash loses the commit, the messages are simply claimed again.
   PERFORM set_config('synchronous_commit', 'off', true);
-  -- Hold back a message if an earlier message of its ordering key is stored. Lock the earlier message, so that the transaction that removes it
-  -- will see the later message and make it due. If the earlier message is already locked, check again in 100 ms.
+  -- Make a message wait if an earlier one with the same ordering key is stored. Lock the earlier one, because otherwise it could be deleted
+  -- concurrently, and nothing would wake the waiting message. If it is locked already, try again in 100 ms.
   UPDATE transactional_inbox_dead_letter AS l
   SET replay = false,
       due_at = CASE
@@ -895,7 +884,7 @@ BEGIN
         AND earlier.ordering_key = l.ordering_key
         AND earlier.id < l.id
         AND earlier.discarded_at IS NULL);
-  -- A due message with no attempts left becomes a dead letter, because its process must have died during the last attempt.
+  -- If a process died during a message's last allowed attempt, the message is still due for a retry. Make it a dead letter instead.
   UPDATE transactional_inbox_dead_letter
   SET due_at = 'infinity'
   WHERE id = ANY (due)
@@ -912,7 +901,7 @@ BEGIN
   SET replay = false,
       attempts = attempts + 1,
       due_at = now() + (1 + random()) * interval '1 minute',
-      -- From now on, an operator cannot change the message's key, because this attempt may record the key in the inbox.
+      -- Stop operators from reassigning the message key, because this attempt may write it to the inbox.
       key_assigned = false
   WHERE id = ANY (due);
   RETURN QUERY
@@ -922,8 +911,8 @@ BEGIN
       SELECT id
       FROM (SELECT later.id,
                    sum(octet_length(later.payload)) OVER (ORDER BY later.id) AS bytes,
-                   -- Also claim the messages that wait behind a claimed message. Stop at one with a due_at, because it is either a dead
-                   -- letter or free for another process to claim.
+                   -- Also claim the later messages with the same ordering key. Stop at the first that has its own due_at, because it is a dead
+                   -- letter, or another process may claim it.
                    bool_and(later.due_at IS NULL) OVER (PARTITION BY first.id ORDER BY later.id) AS waits
             FROM transactional_inbox_dead_letter AS first
             CROSS JOIN LATERAL (
@@ -991,7 +980,7 @@ BEGIN
       LIMIT 1
       -- If another transaction is deleting the next message, this query waits for it to commit, and then selects the following message.
       FOR NO KEY UPDATE)
-    -- Make the next message due only if it was held back. One that has a due_at is a dead letter, or already has a retry scheduled.
+    -- Wake the next message only if it was waiting for this one. Dead letters and scheduled retries keep their due_at.
     AND due_at IS NULL;
   RETURN NULL;
 END

@@ -2,24 +2,23 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== outbox_add_doubt
--- Adds the attribute outbox_doubt, which marks a possible duplicate, if the event was emitted between a backup and the end of its restore.
+-- Marks an event as a possible duplicate (attribute outbox_doubt) if it was emitted after a backup was taken and before its restore ended.
 
--- created_at is when the event's transaction began. So an event is marked as a possible duplicate if its transaction began during the restore,
--- even if it commits much later.
+-- Marks an event as a possible duplicate if a database restore may have erased an earlier copy of it. This depends on when the event's transaction
+-- began (created_at), not on when it commits.
 CREATE OR REPLACE FUNCTION outbox_add_doubt(attributes jsonb, created_at timestamptz)
 RETURNS jsonb
 LANGUAGE sql
 STABLE
 RETURN (SELECT outbox_doubt(min(backup))
         FROM twinbox_restore
-        -- The condition doubt_until = now() matches a restore that the current transaction has just recorded.
+        -- Also match a restore that this transaction has just recorded, whose doubt_until equals now().
         WHERE created_at > backup AND (with_outbox AND created_at <= doubt_until OR doubt_until = now())) || attributes;
 
 -- ==== outbox_attributes
 -- Returns the attributes to publish, which leaves out those whose value is null.
 
--- The function outbox_put_accept_maps installs its own version of outbox_attributes in databases that have opted in. A migration that
--- changes outbox_attributes must preserve that version's behaviour in those databases.
+-- Calling outbox_put_accept_maps replaces this function with a variant. A migration must preserve that variant where it is installed.
 CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
 RETURNS jsonb
 LANGUAGE sql
@@ -28,8 +27,8 @@ PARALLEL SAFE
 RETURN coalesce(nullif(jsonb_strip_nulls(attributes), 'null'), '{}');
 
 -- ==== outbox_cancel
--- Cancels a scheduled event, if the caller's transaction commits. Returns true if the event was never emitted and never will be,
--- also when the call is repeated. An unknown key returns false, and can still be used.
+-- Cancels a scheduled event as part of the caller's transaction. Returns true if the event is cancelled, now or earlier.
+-- For an unknown event key, it returns false, and does not prevent a later event with that key.
 
 CREATE OR REPLACE FUNCTION outbox_cancel(topic text, event_key text, source text DEFAULT 'service')
 RETURNS boolean
@@ -41,15 +40,14 @@ DECLARE
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key);
   event    pubsub_outbox_scheduled;
 BEGIN
-  -- Lock the scheduled event, which waits for any dispatcher that is moving it into the outbox.
+  -- Lock the scheduled event, because `dispatch` may be moving it into the outbox right now.
   SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event_id FOR UPDATE;
   IF FOUND AND outbox_was_due_in_lost_time(event.scheduled_at, event.due_at, event.attributes) THEN
     RAISE WARNING 'Event % is not cancelled, because it may have been emitted before the database was restored.', event_id
       USING HINT = 'If you know that it was not, cancel it with the command outbox-discard.';
   ELSIF FOUND THEN
     DELETE FROM pubsub_outbox_scheduled WHERE id = event_id;
-    -- Insert the event into the outbox, marked as cancelled. If a concurrent outbox_put uses the same event key, the unique constraint on
-    -- the id lets only one of the two inserts succeed, at every isolation level.
+    -- Insert the event as cancelled, so that the outbox's unique id stops a concurrent outbox_put from emitting it, at any isolation level.
     INSERT INTO pubsub_outbox (id, topic_name, source, event_key, payload, attributes, ordering_key, is_cancelled)
     SELECT event_id, topic, source, event_key, event.payload, event.attributes - ARRAY['outbox_doubt', 'outbox_doubt_ends'], event.ordering_key, true
     WHERE NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = event_id)
@@ -159,7 +157,7 @@ DECLARE
   discarded text[] := (SELECT array_agg(id) FROM outbox_drop_scheduled(ids, reason) AS id);
 BEGIN
   WITH changed AS (
-    -- The delete waits for any dispatcher that is publishing the event.
+    -- If an event is being published, its row is locked, so this DELETE waits until publishing ends.
     DELETE FROM pubsub_outbox_queue AS q
     USING pubsub_outbox AS o
     WHERE o.id = ANY (ids)
@@ -170,7 +168,7 @@ BEGIN
     INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason)
     SELECT id, topic_name, source, payload_hash, outbox_discard.reason
     FROM changed
-    -- An event that was published before, and was waiting to be republished, stays recorded as published.
+    -- If the event has already been published once, keep that record instead of marking it as discarded.
     ON CONFLICT DO NOTHING
   )
   SELECT discarded || array_agg(CAST(id AS text)) INTO discarded FROM changed;
@@ -188,7 +186,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_doubt
--- Builds the attribute outbox_doubt, which warns that an event may have been published after the given time. NULL gives an empty object.
+-- Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which the original may have
+-- been published. Returns an empty object if that time is NULL.
 
 CREATE OR REPLACE FUNCTION outbox_doubt(since timestamptz)
 RETURNS jsonb
@@ -224,12 +223,12 @@ AS $$
 BEGIN
   PERFORM outbox_drop_scheduled(ARRAY[event], 'erased');
   UPDATE produce_changed SET event_key = CAST(id AS text) WHERE id = event;
-  -- The delete waits for any dispatcher that is publishing the event.
+  -- If the event is being published, its row is locked, so this DELETE waits until publishing ends.
   DELETE FROM pubsub_outbox_queue WHERE seq = (SELECT seq FROM pubsub_outbox WHERE id = event);
   WITH deleted AS (
     DELETE FROM pubsub_outbox WHERE id = event RETURNING topic_name, source, payload_hash
   ),
-  -- If `produce` rejected the event's BigQuery row, clear the saved copy. Do not delete it, or the next run would save it again.
+  -- Blank our copy of a rejected BigQuery row instead of deleting it. Otherwise, `produce` would store the erased data again.
   rejected AS (
     UPDATE produce_reject
     SET payload = NULL, attributes = NULL, ordering_key = NULL, reason = 'erased'
@@ -266,8 +265,8 @@ END
 $$;
 
 -- ==== outbox_events_of
--- Finds events by their custom message keys (twinbox.consume.key). The keys of erased events are on record. Other events are found only if
--- read_payloads is true, because their keys have to be computed from all of the topic's payloads.
+-- Finds events by their custom message keys (twinbox.consume.key). That requires reading all of the topic's payloads. If read_payloads is false, it
+-- finds only erased events, whose keys are stored.
 
 CREATE OR REPLACE FUNCTION outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean)
 RETURNS TABLE (key text, event uuid)
@@ -287,8 +286,7 @@ AS $$
 $$;
 
 -- ==== outbox_find
--- Finds the events that an operator's comma-separated list of ids, event keys and groups of failures refers to. An entry that matches
--- nothing is returned in the column "name", with a NULL id.
+-- Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is returned with a NULL id.
 
 CREATE OR REPLACE FUNCTION outbox_find(topic text, source text, ids text)
 RETURNS TABLE (id uuid, name text)
@@ -336,9 +334,8 @@ STABLE
 RETURN due_at > now() + interval '10 minutes' AND due_at < 'infinity';
 
 -- ==== outbox_keys_from
--- Finds the events whose event key starts with the text "beginning". A NULL topic means all topics. With whole_word, INV-77 finds
--- INV-77/reminder, but not INV-770. The result may be cut off after max_events or 1,000 events, whichever is more, keeping the keys that
--- sort last.
+-- Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77 finds INV-77/reminder, but not
+-- INV-770. If more than max_events match, those whose keys sort first may be left out.
 
 CREATE OR REPLACE FUNCTION outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint)
 RETURNS SETOF uuid
@@ -348,8 +345,7 @@ ROWS 10
 SET enable_seqscan TO off
 AS $$
   SELECT id
-  -- Each row is a range of characters that may follow the searched text in an event key. A whole-word search uses the first four, which
-  -- cover ASCII except digits and letters. Any other search uses the last, which covers everything.
+  -- These ranges limit the character after the searched prefix. A whole-word search allows only ASCII characters other than letters and digits.
   FROM (VALUES (true, '', '0'), (true, ':', 'A'), (true, '[', 'a'), (true, '{', chr(127)), (false, '', chr(1114111))) AS next (ends_word, low, high),
        LATERAL (SELECT id
                 FROM (SELECT id, topic_name, event_key FROM pubsub_outbox UNION ALL SELECT id, topic_name, event_key FROM pubsub_outbox_scheduled) AS event
@@ -393,8 +389,8 @@ DECLARE
   room  int := 60;
   event pubsub_outbox_scheduled;
 BEGIN
-  -- Skip validation, which outbox_schedule has already done. After a restore, the added attribute outbox_doubt may push an event over
-  -- Pub/Sub's limits. Pub/Sub then rejects it, and it becomes a dead event.
+  -- Skip validation, because the events were validated when they were scheduled. If an attribute added after a restore makes one too large, it fails
+  -- later, when it is published.
   PERFORM set_config('twinbox.checked', 'on', true);
   FOR event IN SELECT * FROM pubsub_outbox_scheduled WHERE topic_name = topic AND due_at <= now() ORDER BY due_at, seq LOOP
     IF event.ordering_key IS NOT NULL THEN
@@ -406,8 +402,7 @@ BEGIN
     BEGIN
       SELECT * INTO event FROM pubsub_outbox_scheduled WHERE id = event.id FOR UPDATE SKIP LOCKED;
       CONTINUE WHEN NOT FOUND;
-      -- Lock the ordering key as outbox_put does, and skip the event if another transaction has the lock. An event without an ordering key
-      -- is never skipped, because the condition is then NULL.
+      -- Take the same lock on the ordering key as outbox_put. If the lock is busy, leave the event for later. A NULL key takes no lock.
       CONTINUE WHEN NOT pg_try_advisory_xact_lock(hashtextextended('outbox_put' || chr(31) || topic || chr(31) || event.ordering_key, 0));
       DELETE FROM pubsub_outbox_scheduled WHERE id = event.id;
       -- Use the event's due time as created_at, so that `reconcile` expects the event from then on, even if it reaches the outbox late.
@@ -465,9 +460,8 @@ $$;
 
 -- ==== outbox_put
 
--- These overloads of outbox_put convert other types of payload and attributes, and call the main overloads with the caller's permissions. A json
--- payload is published as written, but jsonb loses its key order and spaces. In some databases, outbox_put_accept_maps has replaced these
--- overloads, and a migration must not bring them back there.
+-- Overloads of outbox_put for other argument types. They run with the caller's permissions. A jsonb payload loses its key order and spaces. A
+-- migration must not recreate these overloads in a database where the user has replaced them by running outbox_put_accept_maps.
 DO $$
 DECLARE
   payload    text;
@@ -484,7 +478,7 @@ BEGIN
          LANGUAGE sql
          RETURN outbox_put(topic, CAST(payload AS %s), CAST(attributes AS jsonb), ordering_key, event_key, source)',
         payload,
-        -- Only one overload for each payload type has default attributes, so that a call without attributes is not ambiguous.
+        -- Give only the jsonb attributes a default. Otherwise, PostgreSQL could not choose an overload when the attributes are omitted.
         attributes || CASE attributes WHEN 'jsonb' THEN ' DEFAULT ''{}''' ELSE '' END,
         CASE payload WHEN 'bytea' THEN 'bytea' ELSE 'text' END);
     END LOOP;
@@ -557,11 +551,9 @@ $$;
 -- Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an administrator has run
 -- sql/upgrade/outbox-put-maps.sql.
 
--- Drivers refuse to send a map as attributes if any overload of outbox_put declares that parameter as text. So the new overloads declare it
--- as refcursor, which still accepts strings through an implicit cast. refcursor suits because it is text internally, is in the same type
--- category as jsonb, and has no operators that the cast could affect.
--- The new overloads also declare the parameter "topic" with a domain type. That makes them a worse match, so PostgreSQL prefers an overload
--- with jsonb attributes whenever one fits.
+-- Declare "attributes" as refcursor, because drivers refuse to send a map if any overload of outbox_put declares it as text. Strings still work
+-- through an implicit cast. That cast is harmless, as refcursor is text internally, has no operators, and shares jsonb's type category.
+-- Declare "topic" with a domain type, so that PostgreSQL ranks these overloads below those with jsonb attributes.
 CREATE OR REPLACE FUNCTION outbox_put_accept_maps()
 RETURNS void
 LANGUAGE plpgsql
@@ -723,8 +715,8 @@ SET search_path FROM CURRENT
 AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_report_reuse
--- Warns that a new event is ignored, because an event with the same event key was already cancelled or emitted. An identical payload causes
--- no warning in a retry or after a restore, where repeats are normal.
+-- Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a database restore are expected,
+-- and cause no warning.
 
 CREATE OR REPLACE FUNCTION outbox_report_reuse(
   event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean)
@@ -802,7 +794,7 @@ BEGIN
     FROM pubsub_outbox
     JOIN queued USING (seq)
   ),
-  -- Send the event's creation time along. A consumer that was restored from a backup then knows how long ago it may have made the event's call.
+  -- Add the creation time to republished events, so that a restored consumer can tell whether their idempotency keys may have expired.
   marked AS (
     UPDATE pubsub_outbox AS o
     SET attributes = event.attributes
@@ -848,8 +840,8 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
 DECLARE
-  -- The command `rehearse` (a dry run of a handler) sets twinbox.rehearsal to get a fresh event id. Otherwise, an event that the real
-  -- handler has already scheduled would be skipped as a duplicate, and be missing from the output.
+  -- During a dry run of a handler (the command `rehearse`), the setting twinbox.rehearsal changes the event id. Otherwise, the dry run would not
+  -- show events that have already been scheduled, because they would count as duplicates.
   event_id CONSTANT uuid := outbox_event_id(topic, source, event_key || coalesce(current_setting('twinbox.rehearsal', true), ''));
   doubt    CONSTANT jsonb := coalesce(nullif(current_setting('twinbox.doubt', true), ''), '{}');
   refusal  CONSTANT text := CASE
@@ -918,9 +910,9 @@ END
 $$;
 
 -- ==== outbox_scheduled_doubt
--- Returns the attribute outbox_doubt, which marks possible duplicates, if a restore may have erased an earlier emission of a scheduled event.
--- Otherwise returns an empty object. Events scheduled between the backup and the end of the restore are marked even if they are due later,
--- because they may repeat an erased event that was due sooner.
+-- Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a database restore.
+-- Otherwise returns an empty object. Every event scheduled between the backup and the end of the restore gets the attribute, because it may be a
+-- repeat of an event that the restore erased.
 
 CREATE OR REPLACE FUNCTION outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz)
 RETURNS TABLE (doubt jsonb)
@@ -945,8 +937,8 @@ AS $$
     FROM (SELECT backup, doubt_until FROM twinbox_restore
           UNION ALL SELECT coalesce(active_at, 'epoch'), now() FROM twinbox_database WHERE twinbox_is_held('')) AS lost
     WHERE (scheduled_at <= doubt_until OR attributes ->> 'outbox_doubt' IS NOT NULL)
-      -- After a restore, a service may schedule an event again that the restore erased. The erased event was scheduled after the backup, so it was
-      -- due no earlier than the backup time plus this event's delay (due_at - scheduled_at).
+      -- This event may be a re-created copy of one that the restore erased. The original may have been due earlier, so assume the earliest case,
+      -- that it was scheduled at the time of the backup, with the same delay.
       AND due_at - greatest(scheduled_at - backup, '0') <= doubt_until)
 $$;
 
@@ -994,7 +986,7 @@ BEGIN
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted WHERE attributes <> outbox_attributes(attributes)));
   END IF;
   IF current_setting('twinbox.doubt', true) <> '' THEN
-    -- Mark the event as a possible duplicate even if this attribute exceeds Pub/Sub's limits. Otherwise a consumer could repeat a call.
+    -- Always add the attribute that marks a possible duplicate, even beyond Pub/Sub's limits. Without it, a consumer could repeat an external call.
     UPDATE pubsub_outbox
     SET attributes = attributes || CAST(current_setting('twinbox.doubt') AS jsonb)
     WHERE seq = ANY (ARRAY(SELECT seq FROM inserted));

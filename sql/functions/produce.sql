@@ -68,16 +68,15 @@ END
 $$;
 
 -- ==== produce_changed_again
--- A trigger that runs when the source row of an emitted event changes once more. It decides whether to report the change to operators. A row
--- that only alternates between known payloads is eventually no longer reported, if an operator has accepted the change.
+-- A trigger that alerts operators again when the source row of an emitted event changes another time.
 
 CREATE OR REPLACE FUNCTION produce_changed_again()
 RETURNS trigger
 LANGUAGE plpgsql
 AS $$
 BEGIN
-  -- Report a changed source row again, even if an operator has accepted its previous change. The exception is a payload that the row has had twice
-  -- before, because then the row is only alternating between known values.
+  -- The source row has changed again, so an operator must accept it again. But do not keep asking about a row that flips between the same payloads.
+  -- It stays accepted if it has had the new payload twice before.
   new.accepted_hash := CASE WHEN old.accepted_hash = old.payload_hash AND cardinality(array_positions(old.earlier_hashes, new.payload_hash)) > 1
                             THEN new.payload_hash END;
   new.earlier_hashes := (old.payload_hash || old.earlier_hashes)[1 : 20];
@@ -86,7 +85,7 @@ END
 $$;
 
 -- ==== produce_changed_summary
--- Counts the changed rows that nobody has accepted, and names the newest.
+-- Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.
 
 CREATE OR REPLACE FUNCTION produce_changed_summary()
 RETURNS TABLE (topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
@@ -196,8 +195,8 @@ AS $$
 $$;
 
 -- ==== produce_recall_names
--- Tells the check for renamed topics and sources (twinbox_use_names) about earlier runs, by copying names from the watermarks into
--- twinbox_name. Every topic that has a watermark for this source is assumed to have run this query.
+-- Copies the topic and source names of earlier runs into twinbox_name, so that a rename can be detected. The watermarks do not record a query, so
+-- assume that every topic with this source has run the given query.
 
 CREATE OR REPLACE FUNCTION produce_recall_names(its_topic text, its_source text, query_hash text)
 RETURNS void
@@ -260,8 +259,8 @@ AS $$
     FROM produce_watermark AS w
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
-      -- Look only for former names of this topic or source. A name that `produce` has still used since the current name first ran belongs to a
-      -- separate query, whose event keys may match by coincidence.
+      -- Skip a topic and source that have run alongside the current ones. They are not former names, but belong to another query, whose event keys
+      -- may match by coincidence.
       AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
   )
@@ -302,8 +301,8 @@ END
 $$;
 
 -- ==== produce_similar_topics
--- Detects a renamed topic. Returns the other topics that have used the same query or source. Leaves out those that are known to read
--- different BigQuery tables. If no topic is left, records that this topic may use the query. Call this function before twinbox_use_names.
+-- Returns possible former names of a topic, to detect a rename. These are topics with the same query or source name that may read the same BigQuery
+-- tables. If there are none, registers the query for this topic. Call this function before twinbox_use_names.
 
 CREATE OR REPLACE FUNCTION produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (name text, has_known_tables boolean)
@@ -315,7 +314,7 @@ AS $$
 
   WITH other AS (
     SELECT value AS name,
-           -- Check whether it is known which BigQuery tables the topic reads. They are recorded per source, and only by versions after 0.6.0.
+           -- The other topic's BigQuery tables may be unknown, because versions up to 0.6.0 did not record them.
            EXISTS (
              SELECT FROM produce_table
              WHERE topic_name = value
@@ -353,8 +352,8 @@ IMMUTABLE
 RETURN greatest(beginning, (watermark AT TIME ZONE 'UTC' - lookback) AT TIME ZONE 'UTC');
 
 -- ==== produce_try_names
--- Lets the command `preview` find out whether `produce` would refuse to start because the topic or source was renamed. Returns the renamed
--- settings, and rolls back everything that the check writes.
+-- Runs the check for renamed topics and sources without saving anything, and returns the renamed settings. The command `preview` uses it to
+-- predict whether `produce` would refuse to start.
 
 CREATE OR REPLACE FUNCTION produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)

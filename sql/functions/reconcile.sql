@@ -21,7 +21,7 @@ AS $$
 $$;
 
 -- ==== reconcile_arrival
--- Returns when a consumer applied or last attempted an event, for consumers with a custom message key (twinbox.consume.key). Returns NULL if the
+-- Returns the time at which a consumer with a custom message key (twinbox.consume.key) applied or last attempted an event. Returns NULL if the
 -- event has not arrived, and -infinity if its message key cannot be computed.
 
 CREATE OR REPLACE FUNCTION reconcile_arrival(its_consumer text, key_parts text, event uuid)
@@ -80,8 +80,8 @@ $$;
 -- ==== reconcile_first_keys
 -- Returns the 1,000 oldest message keys in a consumer's inbox.
 
--- The index on created_at cannot return rows in order, and sorting the whole inbox would be slow. So sort only the rows before a cut-off
--- time, and move the cut-off later until there are 1,000. The cut-off times come from a sample of the inbox.
+-- Sorting the whole inbox would be slow, and its index on created_at is unordered. So sort only the rows before a cut-off time, and try later
+-- cut-offs until there are enough rows.
 CREATE OR REPLACE FUNCTION reconcile_first_keys(its_consumer text)
 RETURNS text[]
 LANGUAGE plpgsql
@@ -111,7 +111,7 @@ RETURNS boolean
 LANGUAGE sql
 STABLE
 STRICT
--- Force an index scan. PostgreSQL would expect a table scan to find a match early, and would read the whole history if there is none.
+-- Force an index scan, because a table scan would read every published event if none matches.
 SET enable_seqscan TO off
 AS $$ SELECT EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = topic AND done_at < until) $$;
 
@@ -149,8 +149,8 @@ AS $$
 $$;
 
 -- ==== reconcile_status
--- Returns the state of each comparison of totals that `reconcile` makes. The column "verdict" is the id of the newest reconcile_result with an
--- unresolved difference, or else of the newest whose totals matched. unconfirmed_since is set only for nightly comparisons.
+-- Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is the id of the newest result
+-- with an unresolved difference. If there is none, it is the id of the newest result whose totals matched.
 
 CREATE OR REPLACE FUNCTION reconcile_status()
 RETURNS TABLE (consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
@@ -178,8 +178,8 @@ AS $$
 $$;
 
 -- ==== reconcile_unapplied
--- Returns the events that a consumer has yet to apply, as far as this database knows: due, unpublished, in Pub/Sub or stored. An event is stuck
--- if it, or another event of its ordering key, is dead or has failed three times.
+-- Returns the events that a consumer has not applied yet. "stuck" is true if an event has failed three times or is no longer retried. All other
+-- events with its ordering key are then stuck too.
 
 CREATE OR REPLACE FUNCTION reconcile_unapplied(its_topic text, its_consumer text, key_parts text)
 RETURNS TABLE (created_at timestamptz, stuck boolean)
@@ -210,7 +210,7 @@ AS $$
     AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = message.key)
     AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || message.key)
   UNION ALL
-  -- If the outbox is in another database, assume that the event was emitted an hour before it was published, because it may have waited there.
+  -- The time of emitting is unknown if the outbox is in another database. Assume an hour before publishing, to allow for a backlog.
   SELECT coalesce(o.created_at, coalesce(l.published_at, l.last_dead_at) - interval '1 hour'),
          bool_or(l.due_at IS NOT NULL AND NOT l.replay AND (l.due_at = 'infinity' OR l.failures >= 3))
            OVER (PARTITION BY coalesce('key:' || l.ordering_key, CAST(l.id AS text)))

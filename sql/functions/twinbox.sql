@@ -35,8 +35,8 @@ BEGIN
                             '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
-    -- The check above refuses to rename a topic with unpublished events, and looks the topic up by its consumer's name. So link such topics
-    -- to the consumer's new name too. Otherwise, renaming the consumer and the topic together would bypass the check.
+    -- Link topics that have unpublished events to the consumer's new name. The check for renamed topics above finds them by consumer name, so it
+    -- would otherwise miss a topic that is renamed together with its consumer.
     INSERT INTO twinbox_name
     SELECT setting, its_value, value
     FROM twinbox_name
@@ -94,9 +94,9 @@ END
 $$;
 
 -- ==== twinbox_begin_restore
--- Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute outbox_doubt). If only a
--- consumer's inbox was restored, "stopped" is when that inbox was last used, and otherwise NULL. Returns "stopped", or else the current time.
--- Events emitted before that time may already have been handled.
+-- Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute outbox_doubt).
+-- Returns the end of the period whose data was lost, which is "stopped" or, if that is NULL, the current time.
+-- Pass "stopped", the time at which the old database was last used, only if the inbox was restored without the outbox.
 
 CREATE OR REPLACE FUNCTION twinbox_begin_restore(its_backup timestamptz, stopped timestamptz)
 RETURNS timestamptz
@@ -105,8 +105,7 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   SELECT pg_advisory_xact_lock(hashtextextended('twinbox_restore', 0));
-  -- intact_until estimates the time up to which the restore lost nothing. The parameter its_backup is the time of the last heartbeat in the
-  -- backup, and the backup may have been taken up to 15 seconds later.
+  -- No data from before intact_until was lost. Add 15 seconds to its_backup, because that is only the time of the last heartbeat before the backup.
   INSERT INTO twinbox_restore (backup, doubt_until, intact_until)
   VALUES (its_backup, coalesce(stopped, now()),
           (SELECT least(held_at, its_backup + interval '15 seconds', (SELECT min(called_at) FROM transactional_inbox_call WHERE open_calls > 0)) FROM twinbox_hold))
@@ -121,16 +120,15 @@ AS $$
     AND attributes ->> 'outbox_doubt' IS NULL;
   UPDATE pubsub_outbox_scheduled
   SET attributes = outbox_doubt(its_backup) || attributes
-  -- Mark the events that were scheduled after the time "stopped" as possibly processed before the restore. Events scheduled earlier get the same
-  -- mark when they fall due (see outbox_scheduled_doubt).
+  -- Events scheduled after the inbox was last used may repeat events that the restore erased, so mark them as possible duplicates. For events
+  -- scheduled earlier, outbox_scheduled_doubt does this when they fall due.
   WHERE stopped IS NOT NULL AND EXISTS (TABLE twinbox_hold) AND scheduled_at > stopped;
   SELECT coalesce(stopped, now());
 $$;
 
 -- ==== twinbox_check_database
--- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. A process that has reconnected
--- checks whether its last writes still exist, and passes the result as the parameter "finding", which is 'lost work', 'lost heartbeat' or
--- 'lost nothing'. The value 'operator' forces a hold.
+-- Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. The parameter "finding" says which
+-- of the caller's recent writes are missing ('lost work', 'lost heartbeat' or 'lost nothing'). Pass 'operator' to force a hold.
 
 CREATE OR REPLACE FUNCTION twinbox_check_database(its_instance text, its_process uuid, finding text)
 RETURNS boolean
@@ -144,7 +142,7 @@ DECLARE
   known twinbox_database;
   signs text[];
 BEGIN
-  -- This insert fails while a database dump is still being loaded, because a dump creates the primary key after the data.
+  -- This fails on a half-loaded database dump, because the named primary key is created only after the data is loaded.
   INSERT INTO twinbox_database DEFAULT VALUES ON CONFLICT ON CONSTRAINT twinbox_database_pkey DO NOTHING;
   SELECT * INTO known FROM twinbox_database FOR UPDATE;
   signs := array_remove(ARRAY[
@@ -152,27 +150,26 @@ BEGIN
     CASE WHEN here.timeline <> known.timeline THEN 'timeline' END,
     nullif(finding, 'lost nothing')], NULL);
   IF signs <> '{}' THEN
-    -- Estimate when the backup was taken from the calling process's last heartbeat in the restored data. The usual estimate, active_at, is
-    -- unreliable here, as the restore was detected late, so another process may have updated active_at since.
+    -- Estimate the backup's time from this process's last heartbeat in the restored data. Do not rely on active_at, because another process may
+    -- have updated it since the restore.
     IF known.held_at IS NULL AND signs <@ ARRAY['lost work', 'lost heartbeat', 'operator'] THEN
       known.active_at := coalesce(seen, CASE WHEN its_process IS NOT NULL AND known.active_at < pg_postmaster_start_time() THEN known.active_at END);
     END IF;
     known.cause := (SELECT sign FROM unnest(ARRAY['lost work', 'copy', 'lost heartbeat', 'operator', 'timeline']) AS sign WHERE sign = ANY (signs || known.cause) LIMIT 1);
-    -- Keep the time at which the database was put on hold, because every process that reconnects reports the same restore. Reset the time only
-    -- if the database has been copied or recovered again.
+    -- Every process that reconnects reports the same restore, so change held_at only if there are signs of a new restore.
     known.held_at := CASE WHEN known.held_at IS NULL OR signs && ARRAY['copy', 'timeline'] THEN now() ELSE known.held_at END;
     known.released := '{}';
   END IF;
-  -- PostgreSQL starts a new WAL timeline after a restore, but also after a harmless failover. Resume work if a process that was running
-  -- until the switch confirms that none of its commits were lost.
+  -- Resume work if the suspected restore was only a failover. Both start a new WAL timeline, so rely on a process that was running at the time to
+  -- confirm that none of its commits were lost.
   IF known.cause = 'timeline' AND finding = 'lost nothing' AND seen BETWEEN known.active_at - interval '15 seconds' AND known.held_at THEN
     known.held_at := NULL;
     known.cause := NULL;
   END IF;
   UPDATE twinbox_database
   SET (held_at, cause, released, tables, server, timeline) = (known.held_at, known.cause, known.released, twinbox_tables(), here.server, here.timeline),
-      -- If the caller does not know the Cloud SQL instance's name, forget the old name when a restore is detected. Otherwise, the next process
-      -- would see that the name has changed, and put the database on hold a second time.
+      -- A restore may have moved the database to another Cloud SQL instance. If the new name is unknown, clear the old one, so that the next
+      -- process does not mistake the changed name for a second restore.
       instance = coalesce(its_instance, CASE WHEN signs = '{}' OR known.held_at IS NULL THEN instance END),
       active_at = CASE WHEN known.held_at IS NULL AND its_process IS NOT NULL THEN now() ELSE known.active_at END;
   RETURN known.held_at IS NOT NULL;
@@ -195,8 +192,8 @@ AS $$
   SELECT 'Write ' || string_agg(
     CASE
       WHEN kind = 'event' AND (of_kind > 1 OR value <> id) THEN event
-      -- The operator's id starts with a prefix such as "key", but those letters could also be part of the key itself. Suggest writing the
-      -- prefix in upper case. It is then still a valid prefix, but no longer matches that key, because keys are case-sensitive.
+      -- An input that starts with a prefix such as "key" could also be a complete key. Suggest the prefix in upper case, which removes the
+      -- ambiguity, because prefixes ignore case and keys do not.
       WHEN value <> id THEN upper(kind) || ':' || value
       ELSE kind || ':' || value
     END || ' for ' || CASE
@@ -209,8 +206,8 @@ AS $$
 $$;
 
 -- ==== twinbox_consumers
--- Returns the consumer named by "own", and all consumers that this database has recorded for the topic. key_parts is the consumer's setting
--- twinbox.consume.key, or NULL if the database has no single value for it.
+-- Lists a topic's known consumers, plus the one given in the parameter "own". The column key_parts is each consumer's setting twinbox.consume.key,
+-- or NULL if that is unknown.
 
 CREATE OR REPLACE FUNCTION twinbox_consumers(topic text, own text, own_key_parts text)
 RETURNS TABLE (consumer text, key_parts text)
@@ -228,8 +225,8 @@ AS $$
 $$;
 
 -- ==== twinbox_copies
--- Returns the events that a consumer would apply a second time after a topic is renamed: events from BigQuery in the new topic that have the
--- same payload as an event in another of the consumer's topics.
+-- Returns the events that a consumer would apply twice if it switched to new_topic. These are BigQuery events whose payload also appears in a topic
+-- that the consumer has read before.
 
 CREATE OR REPLACE FUNCTION twinbox_copies(its_consumer text, new_topic text)
 RETURNS SETOF uuid
@@ -255,8 +252,7 @@ BEGIN
       AND source IN (SELECT source FROM produce_watermark)
       AND payload_hash IN (
         SELECT payload_hash FROM sent WHERE topic_name IN (SELECT value FROM name WHERE setting = 'topic.name' AND value <> new_topic))
-      -- Events that are emitted again after a topic is renamed have new ids, but the same payloads. A consumer that deduplicates by payload
-      -- fields recognises them anyway, so leave it out.
+      -- Report no duplicates if the consumer's message key consists of payload fields, because its inbox then skips them anyway.
       AND NOT EXISTS (SELECT FROM name WHERE setting = 'twinbox.consume.key' AND value ~ '^payload[^,]*(,payload[^,]*)*$')
   )
   SELECT DISTINCT event
@@ -266,8 +262,8 @@ END
 $$;
 
 -- ==== twinbox_end_hold
--- Lets work resume after a database restore, for one consumer, or for everything if its_consumer is NULL. Everything also resumes once all
--- consumers that have run since the backup have been resumed. The parameter "began" must be the time when the database was put on hold.
+-- Ends the hold that stops work after a database restore, for one consumer or, if its_consumer is NULL, for the whole database. Releasing the last
+-- active consumer also releases the whole database. The parameter "began" must be the time when the hold began.
 
 CREATE OR REPLACE FUNCTION twinbox_end_hold(began timestamptz, its_consumer text, reason text)
 RETURNS bigint
@@ -334,8 +330,7 @@ LANGUAGE sql
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
-  -- Twinbox 0.5.0 passes message keys as well as event ids in the parameter "ids". Mark a numeric message key with the prefix "key", so
-  -- that it is not mistaken for the id of a stored message.
+  -- Label the numeric message keys that Twinbox 0.5.0 passes, so that they are not mistaken for ids of stored messages.
   WITH added AS (
     SELECT key
     FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(SELECT twinbox_uuid(unnest(ids))))
@@ -347,7 +342,7 @@ AS $$
 $$;
 
 -- ==== twinbox_erase_one
--- Erases the events and messages for one of the ids passed to twinbox_erase. Returns a text for the operator, and ids for the audit trail.
+-- Does the work of twinbox_erase for a single id. Returns a summary for the operator, and the erased ids for the audit trail.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[])
 LANGUAGE plpgsql
@@ -369,8 +364,7 @@ BEGIN
   SELECT array_agg(consumer ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(key ORDER BY consumer, key) FILTER (WHERE key IS NOT NULL),
          array_agg(stored) FILTER (WHERE key IS NULL AND stored IS NOT NULL),
-         -- Erasing a message before it arrives leaves a placeholder row with an empty message_id. Such a row does not mean that the
-         -- consumer has received the message.
+         -- A row with an empty message_id does not count as received. It only marks a message that was erased before it arrived.
          bool_or(consumer = its_consumer AND coalesce((SELECT message_id <> '' FROM transactional_inbox_dead_letter WHERE id = stored), inbox_knows(consumer, key))),
          array_agg(key) FILTER (WHERE consumer = its_consumer AND key IS NOT NULL),
          min(consumer) FILTER (WHERE consumer <> its_consumer AND (key IS NOT NULL OR stored IS NOT NULL))
@@ -394,7 +388,7 @@ BEGIN
     INSERT INTO twinbox_erased
     SELECT * FROM jsonb_to_recordset(copies) AS c (event uuid, consumer text, key text) WHERE key <> CAST(event AS text)
     ON CONFLICT DO NOTHING;
-    -- Always put the event ids into the audit trail, because inbox-history looks there to leave out erased events.
+    -- Record the erased events' ids in the audit trail. `inbox-history` reads them there, so that it does not import erased events.
     erased := CAST(events AS text[])
               || ARRAY(SELECT unnest(coalesce(own_keys, CAST(keyless AS text[]))) EXCEPT SELECT unnest(CAST(events AS text[])));
     result := twinbox_erase_result(its_consumer, key_parts, events, owner IS NOT NULL, received, own_keys);
@@ -403,7 +397,7 @@ END
 $$;
 
 -- ==== twinbox_erase_plan
--- Lists what twinbox_erase has to erase for each given id. That is the events themselves, and their message keys and stored messages.
+-- Returns the events, message keys and stored messages that twinbox_erase has to erase for the given ids.
 
 CREATE OR REPLACE FUNCTION twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[])
 RETURNS TABLE (given text, name text, events uuid[], copies jsonb)
@@ -414,7 +408,7 @@ SET enable_nestloop TO off
 AS $$
   WITH named AS MATERIALIZED (
     SELECT given, kind, key, stored,
-           -- Replace the id of a rejected row with the id of the event that the row would become once it is corrected.
+           -- A BigQuery row that `produce` rejected has its own id. Use the event id that the row would get once it is corrected.
            coalesce((SELECT outbox_event_id(topic_name, source, event_key) FROM produce_reject WHERE id = event AND btrim(event_key) <> ''), event) AS event,
            CASE WHEN kind = 'event' AND is_known AND twinbox_uuid(value) IS NULL THEN CAST(event AS text) ELSE given END AS name
     FROM twinbox_resolve(its_topic, its_source, its_consumer, own_key_parts, ids, true)
@@ -468,8 +462,8 @@ AS $$
 $$;
 
 -- ==== twinbox_error_kind
--- Hashes an error to find its group of failures. The hash covers the route's line, a call's status or host, and the text without ids, numbers
--- and times. Do not reword the phrases (see ErrorProtocolTest).
+-- Hashes an error message without its ids and times, so that similar failures fall into one group. The patterns must match the wording of
+-- Twinbox's errors (see ErrorProtocolTest).
 
 CREATE OR REPLACE FUNCTION twinbox_error_kind(error text)
 RETURNS bigint
@@ -482,7 +476,7 @@ RETURN hashtextextended(coalesce(substring(error FROM '\.yaml:\d+:'), '')
                         || regexp_replace(left(error, 300), '[\w-]*\d[\w-]*', '', 'g'), 0);
 
 -- ==== twinbox_event_name
--- Returns the event key of an event or a stored message. Also returns its attribute "type", if the operation may show attributes.
+-- Returns the event key and the attribute "type" of an event or a stored message. The type is NULL unless twinbox.shows_attributes is true.
 
 CREATE OR REPLACE FUNCTION twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text)
 LANGUAGE sql
@@ -500,7 +494,7 @@ AS $$
 $$;
 
 -- ==== twinbox_extend_doubt
--- Extends the time range in which a restore puts events in doubt, so that it ends now plus a margin, and returns the new end.
+-- After a restore, new events count as possible duplicates up to the time "until". Moves that time to now plus the margin, and returns it.
 
 CREATE OR REPLACE FUNCTION twinbox_extend_doubt(until timestamptz, margin interval)
 RETURNS timestamptz
@@ -508,7 +502,7 @@ LANGUAGE sql
 SET search_path FROM CURRENT
 SECURITY DEFINER
 AS $$
-  -- Store the attribute outbox_doubt with the events, because a dispatcher of version 0.7.0 does not add it when it publishes them.
+  -- Mark the events as possible duplicates now, because version 0.7.0 does not mark them when it publishes them.
   UPDATE pubsub_outbox
   SET attributes = attributes || outbox_doubt(backup)
   FROM twinbox_restore
@@ -543,7 +537,7 @@ AS $$
 $$;
 
 -- ==== twinbox_hold_pause
--- Returns the consumer's pause, and makes twinbox_resume wait until this transaction has ended.
+-- Returns the consumer's pause status, and prevents anyone from resuming the consumer until this transaction ends.
 
 CREATE OR REPLACE FUNCTION twinbox_hold_pause(consumer text)
 RETURNS SETOF twinbox_pause_status
@@ -556,7 +550,7 @@ AS $$
 $$;
 
 -- ==== twinbox_is_held
--- Returns whether the database is on hold for a consumer, or is about to be because a dump was restored since the last check.
+-- Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has noticed yet.
 
 CREATE OR REPLACE FUNCTION twinbox_is_held(its_consumer text)
 RETURNS boolean
@@ -575,8 +569,8 @@ $$;
 CREATE OR REPLACE FUNCTION twinbox_lock_with_retries(lock_statement text)
 RETURNS void
 LANGUAGE plpgsql
--- Give up before PostgreSQL's deadlock check, which runs after one second and could abort a service's transaction. The timeout applies to each
--- lock, and a migration may wait for three in a row.
+-- Keep the total wait below one second, after which PostgreSQL's deadlock check could abort a service's transaction. A migration may wait for three
+-- locks, each with this timeout.
 SET lock_timeout TO '250ms'
 AS $$
 DECLARE
@@ -739,8 +733,8 @@ AS $$
            coalesce(inbox_event_id(l.attributes),
                     CASE WHEN key_parts = 'attributes.outbox_id' OR outbox_origin(twinbox_uuid(m.key)) IS NOT NULL THEN twinbox_uuid(m.key) END) AS event,
            coalesce(l.consumer, its_consumer) AS consumer, m.key, coalesce(l.id, number) AS stored,
-           -- Recognise the ids of deleted stored messages too. Otherwise, repeating a command with --ids=7 after message 7 is deleted could
-           -- affect another message, whose message key is "7".
+           -- Treat a number as a stored message's id even if that message has been deleted. Otherwise, running a command with --ids=7 twice could
+           -- affect an unrelated message whose message key is "7".
            l.id IS NOT NULL OR CASE kind
              WHEN 'key' THEN inbox_knows(its_consumer, value)
              ELSE number BETWEEN 1 AND (SELECT coalesce(pg_sequence_last_value(pg_get_serial_sequence('transactional_inbox_dead_letter', 'id')), 0))
@@ -764,11 +758,9 @@ AS $$
 $$;
 
 -- ==== twinbox_readings
--- Returns everything that each id typed by an operator could refer to. For example, 7 could be a stored message's id, a message key or an
--- event key. The operator can choose one with the prefix "stored", "key" or "event". is_ambiguous is true if the id matches different
--- things. One match can have several rows.
--- If its_consumer is NULL, only events are searched. If read_payloads is true, the topic's payloads are scanned to find the event that a
--- message key belongs to.
+-- Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's id, a message key or an event
+-- key. One match can have several rows, so use is_ambiguous to tell whether an id has several meanings.
+-- If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are searched for message keys too.
 
 CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
@@ -799,7 +791,7 @@ AS $$
             ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
           END
   ),
-  -- If an id matches nothing, guess whether it means an event, a message key or a stored message, by its prefix or else its format.
+  -- For an id that was not found, guess from its prefix or format what kind of id it is.
   unknown AS (
     SELECT DISTINCT ON (given) *
     FROM reading AS r
@@ -871,7 +863,7 @@ AS $$
 $$;
 
 -- ==== twinbox_resolve
--- Looks up the event or message for each id that an operator has entered. Fails if an id could mean two different ones (see twinbox_readings).
+-- Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or messages.
 
 CREATE OR REPLACE FUNCTION twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
@@ -936,7 +928,8 @@ END
 $$;
 
 -- ==== twinbox_spellings
--- Lists the ways to parse each of an operator's ids: as a whole, or as a prefix (stored:, key: or event:) and a value.
+-- Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also recognises a prefix that
+-- names the kind of id.
 
 CREATE OR REPLACE FUNCTION twinbox_spellings(ids text[])
 RETURNS TABLE (given text, kind text, value text, number bigint)
@@ -951,8 +944,8 @@ AS $$
 $$;
 
 -- ==== twinbox_split
--- Splits a list at commas and line breaks. A text without entries, such as a lone comma, is returned as one row. Callers would take an
--- empty result to mean "no filter", and select everything.
+-- Splits a list of ids at commas and line breaks. If there are no ids, as in ",", it returns the text itself, because callers treat an empty result
+-- as "select everything".
 
 CREATE OR REPLACE FUNCTION twinbox_split(ids text)
 RETURNS SETOF text
@@ -1016,8 +1009,7 @@ AS $$
 $$;
 
 -- ==== twinbox_use_names
--- Detects renames: returns the settings of a process, such as topic.name, that differ from their recorded values. If none differs, records the
--- new settings.
+-- Detects a renamed topic, source or consumer. Returns the given names that differ from those in the database. If none differs, records the names.
 
 CREATE OR REPLACE FUNCTION twinbox_use_names(settings text[], users text[], names text[])
 RETURNS TABLE (setting text, used_by text, value text, known text)

@@ -2,9 +2,8 @@
 -- sql/schema/R__roles.sql sets who may read each view.
 
 -- ==== call_rule
--- Lists, for each state of a call to an external service, the repairs that are allowed and the advice to show to operators. The repair "replay"
--- includes all its variants. If a group of failed calls has several states, it gets the advice of the state with the highest value in the column
--- "caution".
+-- Lists the allowed repairs and the advice for operators for each state of an external call. In the column "allows", "replay" also allows every
+-- variant of replay. For a group of calls in different states, operators see the advice with the highest "caution".
 
 CREATE OR REPLACE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
@@ -73,7 +72,7 @@ FROM transactional_inbox_dead_letter AS l
 -- OFFSET 0 makes PostgreSQL look up one call at a time, even if its statistics are wrong after a restore.
 CROSS JOIN LATERAL (
   SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
-  -- Look the stored message up again, because passing the outer row into the subquery would read its payload.
+  -- Select the stored message a second time, because passing the outer row "l" to call_state would needlessly load its payload.
   FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
@@ -110,7 +109,7 @@ WHERE discarded_at IS NULL
 CREATE OR REPLACE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Pods of earlier versions count failures in transactional_inbox_failure. Ignore old rows, which remain when a message expires in Pub/Sub.
+-- Only older Twinbox versions record failures in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -255,7 +254,7 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The remaining columns exist for compatibility with the first version. lock_id and locked_at are NULL, because claims are now row locks.
+       -- The remaining columns keep queries that were written for Twinbox's first version working. lock_id and locked_at are no longer used.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
@@ -273,7 +272,7 @@ FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
 -- ==== reconcile_open
--- The differences that reconcile has found, unless a later run has found their time range balanced, or an operator has accepted them.
+-- The unresolved differences in totals that `reconcile` has found. A difference is resolved once an operator accepts it, or a later run finds none.
 
 CREATE OR REPLACE VIEW reconcile_open AS
 SELECT id, consumer, name, checked_at, since
@@ -284,8 +283,8 @@ WHERE result = 'different' AND accepted_at IS NULL
                     AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
 
 -- ==== twinbox_failure
--- Events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id have the same kind of
--- error, and the same repairs.
+-- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id failed in the
+-- same way, so an operator can repair them together.
 
 CREATE OR REPLACE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
@@ -295,8 +294,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
              CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
-             -- Use NULL instead of false, because concat_ws skips NULL when group_id is computed. So partly_done affects the group_id only
-             -- where it is true.
+             -- partly_done is NULL instead of false, so that it does not change the group_id of ordinary failures (concat_ws skips NULL).
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
              END AS partly_done
@@ -305,7 +303,7 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
       -- Filter on the table's columns instead of the view's computed state ('dead' or 'retrying'), so PostgreSQL can estimate rows.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
-        -- OFFSET 0 prevents an anti-join, for which PostgreSQL would expect one row, and choose plans that take minutes for a large group.
+        -- OFFSET 0 prevents an anti-join. PostgreSQL would underestimate its rows, and choose a plan that can take minutes.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
       -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.

@@ -1,4 +1,4 @@
--- Returns whether the database still has a row that a process committed for a message: its inbox entry, stored copy or call record.
+-- Returns whether the database still has a row that a process has committed for a message. A missing row means that data was lost.
 SELECT EXISTS (
   SELECT FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = :key
   UNION ALL

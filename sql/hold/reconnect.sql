@@ -1,5 +1,5 @@
--- Puts the database on hold if it has lost the last heartbeat or other committed work of a reconnecting process. Returns whether the
--- database is on hold, or was on hold while the process was disconnected.
+-- Runs when a process reconnects, and puts the database on hold if writes of that process are missing, which indicates a restore.
+-- Returns true if the database is on hold, or was restored while the process was disconnected.
 SELECT twinbox_check_database(NULL, :process, CASE
          WHEN was_restored THEN NULL
          WHEN :hasLostWork THEN 'lost work'

@@ -12,5 +12,5 @@ SELECT s.consumer, s.name AS pair,
        extract(EPOCH FROM now() - s.unconfirmed_since) AS unconfirmed_seconds
 FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
--- Results of `reconcile` that belong to no consumer have TOPIC/SOURCE in the column "consumer".
+-- When `reconcile` checks a topic's query instead of a consumer, it stores the topic and source as the consumer's name, as in orders/shop.
 WHERE s.consumer = :consumer OR :consumer = '' AND starts_with(s.consumer, :topic || '/')

@@ -4,8 +4,7 @@
 -- @answer  The response, as handle.camel.yaml expects it in ${variable.response}
 -- @reason  Your reason, such as an incident number; kept in the audit trail
 WITH answered_before AS (
-  -- An operator may rerun `call-answer` for a group of failures to correct a wrong response. The first run has moved the messages out of that
-  -- group, so find them by the group that they were in then.
+  -- Include the messages that an earlier `call-answer` took out of this group of failures, so that a rerun can correct a wrong response.
   SELECT l.id
   FROM transactional_inbox_call AS c
   JOIN transactional_inbox_dead_letter AS l ON l.consumer = c.consumer AND l.dead_letter_key = 'key:' || c.idempotency_key

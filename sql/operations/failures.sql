@@ -5,7 +5,7 @@
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)
   UNION
-  -- Include consumers with no recorded topic. That record is lost if the database is restored to a time before the consumer first ran.
+  -- Include consumers whose topic is unknown, because a database restore can erase the record of which topic a consumer reads.
   SELECT consumer FROM transactional_inbox_consumer
   WHERE began_at IS NOT NULL AND consumer NOT IN (SELECT consumer FROM twinbox_consumers('', '', NULL))
 ),

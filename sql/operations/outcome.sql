@@ -11,7 +11,7 @@ followed AS (
            WHEN m.state IN ('applied', 'discarded') THEN m.state
            WHEN m.replay THEN 'pending'
            WHEN m.state = 'held back' THEN m.state
-           -- Messages that are replayed together often wait for each other's row locks, so a lock wait does not count as a failure.
+           -- Report a message that timed out on a lock as pending, not failed, because messages replayed together often block each other.
            WHEN m.state = 'retrying' AND (SELECT waited_at = last_dead_at FROM transactional_inbox_dead_letter WHERE id = m.id) THEN 'pending'
            WHEN m.state = 'dead' OR m.last_failed_at > r.at THEN 'failed again'
            ELSE 'pending'

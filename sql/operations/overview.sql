@@ -4,7 +4,7 @@ WITH consumer AS (
   SELECT *
   FROM twinbox_consumers(:topic, :consumer, :key_parts) AS known
   LEFT JOIN transactional_inbox_consumer USING (consumer)
-  -- Hide removed consumers. A consumer counts as removed if it has no retention entry, no stored messages, and has not run for a day.
+  -- Hide consumers that seem to have been removed from the project.
   WHERE consumer = :consumer OR consumer IN (SELECT consumer FROM twinbox_retention) OR (seen_at < now() - interval '1 day') IS NOT TRUE
      OR EXISTS (SELECT FROM transactional_inbox_dead_letter AS l WHERE l.consumer = known.consumer AND discarded_at IS NULL)
 ),

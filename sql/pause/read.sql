@@ -1,5 +1,5 @@
--- Returns the operator's pause that applies to this process, if any. Run this only after the process's heartbeat (report.sql) has
--- committed. Then, if a pause begins just after this query, the command pause sees the heartbeat and waits for this process to stop.
+-- Returns the operator's pause for this process, if any. Commit the process's heartbeat (report.sql) first, so that a concurrent `pause` command
+-- knows that it must wait for this process.
 SELECT id, who, reason
 FROM twinbox_pause
 WHERE part = ? AND name = ?

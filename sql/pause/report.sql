@@ -1,4 +1,4 @@
--- Writes the heartbeat of this process, including the id of the pause, if any, for which the process has stopped working.
+-- Writes this process's heartbeat. A paused process also writes the pause's id, to confirm that it has stopped working.
 INSERT INTO twinbox_process (id, part, name, process, confirmed, beat)
 VALUES (?, ?, ?, ?, CAST(? AS uuid), CAST(? AS bigint))
 ON CONFLICT ON CONSTRAINT twinbox_process_pkey

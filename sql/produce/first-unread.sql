@@ -2,10 +2,10 @@
 SELECT topic_name, source, to_char(max(read) AT TIME ZONE 'UTC' + interval '1 microsecond', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
 FROM (SELECT topic_name, source, watermark
       FROM produce_watermark
-      -- A backfill's watermark may be much later than the newest row that it read, so use it only if the backfill's run records are gone.
+      -- For a backfill, prefer the times in produce_run, because its watermark may be much later than the newest row that it read.
       WHERE backfill = '' OR (topic_name, source, backfill) NOT IN (SELECT topic_name, source, backfill FROM produce_run)
       UNION ALL
-      -- Include the newest row of each run, because a failed run reads rows without advancing the watermark.
+      -- Also use the newest timestamp that each run has read, because a failed run does not save it as the watermark.
       SELECT topic_name, source, newest FROM produce_run WHERE newest IS NOT NULL) AS position (topic_name, source, read)
 WHERE topic_name = ANY (:topics)
 GROUP BY topic_name, source

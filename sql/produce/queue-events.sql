@@ -18,7 +18,7 @@ queued AS (
   WHERE refusal IS NULL AND known_hash IS NULL AND (SELECT set_config('twinbox.checked', 'on', true)) = 'on'
     AND (SELECT CASE WHEN :#${properties:twinbox.produce.until} <> '' THEN produce_refuse_copies(
            :#${properties:topic.name}, :#${properties:twinbox.source}, ARRAY(SELECT event_key FROM page WHERE known_hash IS NULL)) END) IS NULL
-  -- Insert in id order, so that two runs with the same rows cannot deadlock. A page with ordering keys must keep the query's order.
+  -- Sort by id, so that concurrent runs cannot deadlock. If any event has an ordering key, keep the query's order instead.
   ORDER BY CASE WHEN NOT EXISTS (SELECT FROM page WHERE ordering_key IS NOT NULL) THEN id END, line
   ON CONFLICT ON CONSTRAINT pubsub_outbox_id_unique DO NOTHING
   RETURNING id

@@ -1,6 +1,5 @@
--- Decides whether events that have not reached the consumer 15 minutes after publishing are lost, or may still be in its subscription.
--- Pub/Sub can deliver newer events first, so their arrival proves nothing. An event counts as lost if Pub/Sub's retention period is over,
--- or if the consumer is running and has stopped receiving old events.
+-- Decides whether events that have not arrived 15 minutes after publishing are lost or just delayed. They are lost if they have expired in Pub/Sub,
+-- or if the running consumer no longer receives old events. Newer arrivals prove nothing, because Pub/Sub can deliver them first.
 WITH sight AS (
   SELECT :has_outbox AND :consumer <> '' AND NOT (:is_separate AND :key_parts <> 'attributes.outbox_id') AS sees_events
 ),
@@ -37,8 +36,8 @@ arrival (done_at, arrived_at) AS (
         UNION ALL SELECT key, last_failed_at FROM inbox_message WHERE consumer = :consumer) AS message (key, at)
   WHERE :key_parts = 'attributes.outbox_id' AND (TABLE sight) AND at > now() - interval '15 minutes'
   UNION ALL
-  -- If the consumer sets twinbox.consume.key, its inbox has no event ids to look up. So go through all recent events, and check when each
-  -- arrived. That is slow, so do it only if some events are missing.
+  -- With a custom twinbox.consume.key, the inbox cannot be joined to the outbox by event id. Looking up each recent event instead is slow, so do
+  -- it only if events are missing.
   SELECT done_at, reconcile_arrival(:consumer, :key_parts, id)
   FROM pubsub_outbox_done
   WHERE :key_parts <> 'attributes.outbox_id' AND EXISTS (TABLE missing)
@@ -54,8 +53,7 @@ verdict AS (
     AND arrived_at > greatest(now() - interval '15 minutes', done_at + interval '5 minutes')
 )
 SELECT lost_before, coalesce(sum(count) FILTER (WHERE done_at >= lost_before), 0) AS waiting, 0 AS moving, 0 AS stuck, NULL AS cause, NULL AS republish_from, '' AS scheduled_topics,
-       -- If the outbox cannot be compared with the inbox, assume that everything published since shortly before the consumer was stopped or
-       -- paused is still in Pub/Sub.
+       -- If the waiting events cannot be identified, assume that the backlog began shortly before the consumer was stopped or paused.
        CASE WHEN (TABLE sight) THEN min(created_at) FILTER (WHERE done_at >= lost_before)
             ELSE least(CAST(:paused_at AS timestamptz), :stopped_at) - interval '15 minutes' END AS waiting_since,
        coalesce(sum(count) FILTER (WHERE done_at < lost_before AND is_early IS NOT TRUE), 0) AS lost

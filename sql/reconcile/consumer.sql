@@ -1,11 +1,10 @@
--- Returns whether a consumer has been receiving from Pub/Sub for the last 15 minutes, when it first ran, and the keys of the oldest
--- messages that it has received. A consumer has no row in transactional_inbox_consumer until it has been seen running.
+-- Returns the state of a consumer, which `reconcile` needs to explain why events have not reached it.
 SELECT p.paused_at, CASE WHEN seen_at < now() - interval '1 minute' THEN seen_at END AS stopped_at,
        p.paused_at IS NULL AND NOT twinbox_is_held(:consumer) AND seen_at >= now() - interval '1 minute'
          AND greatest(returned_at, (SELECT max(at) FROM twinbox_audit WHERE action = 'resume' AND name = :consumer OR action = 'end_hold'), 'epoch') < now() - interval '15 minutes'
          AS is_reading,
-       -- A restore can erase the record of when a consumer first started. So if began_at is between a backup and the end of its restore,
-       -- assume that the consumer started at the time of the backup.
+       -- A consumer that seems to have first started during a restore may be older, because the restore may have erased its real start time. Use
+       -- the time of the backup instead.
        least(began_at, (SELECT min(backup) FROM twinbox_restore WHERE began_at BETWEEN backup AND doubt_until)) AS began_at,
        twinbox_is_held(:consumer) AS is_held,
        -- Leave out erased events, because erasing puts the message key into the inbox even if the consumer never received the event.

@@ -4,8 +4,7 @@ SET timezone = 'UTC';
 -- Raise an error if a row-level security policy would hide rows from the totals.
 SET row_security = off;
 
--- twinbox_amount has one row for each amount that either totals query returns. The column bigquery holds the expected amount, even if that
--- comes from PostgreSQL.
+-- Holds the amounts that `reconcile` compares. The column "bigquery" is the expected amount, even if the source is PostgreSQL.
 CREATE TEMPORARY TABLE twinbox_amount (names text[] COLLATE "C", total int, bigquery numeric, postgres numeric, watermark timestamptz);
 
 CREATE TEMPORARY TABLE twinbox_difference (pair text, names text[] COLLATE "C", total int, bigquery numeric, postgres numeric);

@@ -1,5 +1,5 @@
--- Records where each event of a time range is found, as bit flags: 1 in BigQuery (source_event), 2 published, 4 applied, 8 in the outbox,
--- 16 in a state that follow.sql has to examine.
+-- Records where `reconcile` finds each event of a time range. The column "place" is 1 for BigQuery, 2 for published, 4 for applied, 8 for the
+-- outbox, and 16 for anything unusual, such as a failed or discarded event.
 INSERT INTO sighting (id, place, event_key, watermark)
 SELECT outbox_event_id(:topic, :source, event_key), 1, event_key, watermark FROM source_event
 UNION ALL

@@ -1,7 +1,7 @@
--- Records how far each event has got from BigQuery to the consumer. Runs once for each partition of the table that events.sql fills.
+-- Records the state of each event for `reconcile`, such as applied or lost. Runs once for each partition of the table "sighting".
 WITH event AS MATERIALIZED (
   SELECT id, min(event_key) AS event_key, count(*) FILTER (WHERE place = 1) AS copies, min(watermark) AS watermark,
-         -- An event is done if it was published and applied, with nothing unusual. Done events are counted, but not examined further.
+         -- Flag the events that were published and applied normally. They only need counting, so the checks below skip them.
          bit_or(place) & 22 = CASE WHEN coalesce(:consumer, '') = '' THEN 2 ELSE 6 END AND count(*) FILTER (WHERE place = 1) < 2 AS is_done
   FROM sighting_slice
   GROUP BY id
@@ -55,7 +55,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN r.event_key IS NOT NULL THEN 'rejected'
          WHEN e.watermark < start.beginning THEN 'before the start'
          WHEN e.event_key IS NULL THEN 'rejected'
-         -- Each run of `produce` rereads the lookback period before the watermark, so only an older row counts as "missing".
+         -- The row is "missing" if it is too old for the next run of `produce` to read it.
          WHEN e.watermark < w.watermark - CAST(:lookback AS interval) THEN 'missing'
          ELSE 'unread'
        END,

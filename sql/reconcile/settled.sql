@@ -1,8 +1,8 @@
--- Returns the BigQuery timestamp before which amounts are final: every earlier row has been emitted, and its event is no longer in flight.
--- Events that were emitted at or after waiting_since may still be in flight.
+-- Returns the timestamp before which all BigQuery rows have been fully processed, so that their totals can be compared. Events emitted at or after
+-- waiting_since count as not processed yet.
 WITH source AS (
   SELECT source, max(started_at) AS last_run,
-         -- After a successful run of `produce`, only rows that arrive late in BigQuery (within the lookback period) can still be unread.
+         -- read_at is the time up to which `produce` has read the source, except for rows that reached BigQuery late.
          max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
          greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback
   FROM produce_run
@@ -15,18 +15,18 @@ scheduled AS (
          CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at
   FROM source
   LEFT JOIN (SELECT source, overdue FROM produce_schedule WHERE topic_name = :topic AND seen_at > now() - interval '2 days') AS own USING (source)
-  -- Ignore retired sources, which have no schedule and last ran over two days before the topic's latest run.
+  -- Ignore sources that are no longer in use. Assume so if a source has no schedule, and its last run is two days older than the topic's.
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
-  -- If `produce` has never run for the topic in this database, something else emits its events. Allow them at least a day to arrive.
+  -- If `produce` has never run for the topic, its events come from elsewhere, with an unknown delay. Allow at least a day for that delay.
   SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (
-           -- A recent run of `produce`, such as a backfill, may have emitted events for old rows. They may not have been applied yet, so treat
-           -- amounts as final only before the time range that the run read. A run that is unfinished after two hours counts as crashed.
+           -- Stop comparing amounts where a recent `produce` run or backfill began to read, because its events may not have been applied yet. A run
+           -- that is unfinished after two hours counts as crashed.
            SELECT min(since)
            FROM produce_run
            WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)
@@ -38,7 +38,7 @@ settled AS (
 )
 SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
        :waiting > 0 OR greatest(current_at - until, now() - others_until) >= lookback + interval '2 days' AS is_behind,
-       -- If the source rows and the outbox share a database, a row and its event commit together, so no lookback is needed.
+       -- Source rows in the outbox's own database commit together with their events, so there is no need to allow time for late rows.
        CASE WHEN is_quiet AND :has_outbox AND NOT :is_separate THEN :waiting_since ELSE until END AS settled_in_postgres,
        coalesce(:cause, CASE
          WHEN :waiting > 0 THEN format('The consumer is down, has just come back, or is still applying old events. Events that wait for it: %s.', :waiting)

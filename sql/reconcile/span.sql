@@ -1,5 +1,5 @@
--- Returns the start of the time range to reconcile. The operator's choice wins. The default is the parameter "period", or an earlier time if older
--- totals still differ or have not been confirmed by the nightly run.
+-- Returns the start of the time range that `reconcile` checks. Without --from, that is the start of the previous billing period. The range is
+-- extended backwards to cover older totals that are not yet known to match.
 WITH pair AS (
   SELECT min(since) FILTER (WHERE result = 'balanced') AS balanced,
          coalesce(max(until) FILTER (WHERE scheduled AND (result = 'balanced' AND unsettled = 0 OR accepted_at IS NOT NULL)),

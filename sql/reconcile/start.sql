@@ -1,15 +1,14 @@
 -- Returns when a consumer started, and the time (origin) from which `reconcile` expects it to have all events of its topic.
 WITH consumer AS (
-  -- A consumer may have received events published before its first run. If so, use the oldest publish time as its start.
+  -- A subscription collects events before its consumer first runs, so date the consumer's start back to the oldest event it received.
   SELECT least(CAST(:began_at AS timestamptz), min(done_at)) AS began_at
   FROM pubsub_outbox_done
   WHERE id = ANY (ARRAY(SELECT twinbox_uuid(unnest(CAST(:first_keys AS text[])))))
   HAVING :key_parts = 'attributes.outbox_id'
 ),
 late AS (
-  -- Detect a consumer that was added after its topic began to publish, and so is not expected to have the earlier events. Allow a margin of
-  -- 15 minutes, because the start is estimated from the first messages that it received, which may not include the topic's very first
-  -- event.
+  -- Detect a consumer that was added after its topic began to publish, because it is not expected to have the earlier events. The consumer's start
+  -- time is only an estimate, so allow a margin of 15 minutes.
   SELECT began_at FROM consumer WHERE reconcile_has_published(:topic, began_at - interval '15 minutes')
 ),
 topic AS (

@@ -1,4 +1,4 @@
--- Counts the events from follow.sql by state. For each state that needs repair, returns the affected events and the repair command.
+-- Counts events by state, such as applied or lost, for `reconcile`. If a state needs repair, also returns its events and the repair command.
 WITH event AS NOT MATERIALIZED (
   SELECT *, CASE WHEN progress NOT IN ('applied', 'published') THEN progress WHEN duplicated THEN 'duplicated' WHEN changed THEN 'changed' ELSE progress END AS state,
          CASE WHEN progress LIKE 'held back by%' THEN held_by ELSE coalesce(event_key, CAST(id AS text), '(no event_key)') END AS name
@@ -20,10 +20,10 @@ SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
        CASE WHEN s.kind = 'pending' THEN first_watermark
             WHEN s.state IN ('missing', 'rejected', 'lost') THEN coalesce(first_watermark, 'epoch') END AS open_since,
        CASE WHEN is_unsafe IS NOT TRUE THEN CAST(:program AS text) END || ' ' || CASE s.state
-         -- Backfill whole days, because the query may filter by a DATE, but never start before twinbox.produce.from.
+         -- Suggest a backfill of whole days, because the topic's query may filter by a DATE column.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
-         -- The suggested repair command names the events by id. Above 100 events, it selects all dead events, or the lost events by time range.
+         -- The column "ids" is NULL above 100 events, which keeps the suggested repair command short.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)
          WHEN 'dead letter' THEN 'inbox-replay --reason=reconcile'
          WHEN 'changed' THEN concat('accept-changed --reason=reconcile', ' --ids=' || ids)

@@ -1,5 +1,5 @@
--- Returns the statements with which `twinbox grant` gives each user its process's role, and lets the administrator emit and repair. Skips
--- roles that a user already has, because since PostgreSQL 16, granting a role requires the ADMIN OPTION on it.
+-- Returns the GRANT statements that `twinbox grant` runs for Twinbox's database users and the administrator. Skips roles that a user already has,
+-- because since PostgreSQL 16 the administrator may lack the permission to grant them again.
 WITH wanted (member, process) AS (
   SELECT * FROM unnest(CAST(? AS text[]), CAST(? AS text[]))
   UNION ALL

@@ -74,7 +74,7 @@ BEGIN
 END
 $$;
 
--- The view call_rule is public, because it holds no user data, and anybody may call the functions that read their advice from it.
+-- Everyone may read call_rule, because public functions depend on it and it holds no user data.
 GRANT SELECT ON call_rule TO PUBLIC;
 
 DO $$

@@ -28,7 +28,7 @@ BEGIN
 END
 $$;
 
--- Does nothing unless an administrator has run sql/upgrade/outbox-put-maps.sql.
+-- Lets outbox_put accept attributes as a map, if an administrator has opted in with sql/upgrade/outbox-put-maps.sql.
 DO $$
 BEGIN
   IF to_regproc('outbox_put_accept_maps') IS NOT NULL THEN

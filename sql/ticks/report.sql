@@ -1,4 +1,4 @@
--- Records that a job's schedule is still in use. Returns when the job is due, and when `produce` last ran successfully after that time.
+-- Records that a job's schedule is still in use. Returns the job's due time, and the start of the last successful `produce` run since then.
 WITH replaced AS (
   DELETE FROM twinbox_tick
   WHERE (job, name, source) = (:job, :name, :source) AND schedule <> :schedule AND seen_at < now() - interval '10 minutes'

@@ -64,8 +64,7 @@ FROM old_twinbox_audit;
 
 SELECT setval(pg_get_serial_sequence('twinbox_audit', 'id'), max(id)) FROM old_twinbox_audit;
 
--- A service may be inside the old outbox_put right now, waiting for this upgrade's locks. It will then read two tables of 0.1.0, so provide
--- views with their names.
+-- Keep two table names of 0.1.0 as views, because a call of the old outbox_put that waits for this upgrade will still read them.
 CREATE VIEW pubsub_outbox_published AS
 SELECT id, topic_name, done_at AS completed_at, message_id, payload_hash, source
 FROM pubsub_outbox_done

@@ -1,9 +1,8 @@
 -- Prepares a database of Twinbox 0.1.0 for the migrations V1 to V4. Tables that may be large are altered in place, which takes constant
 -- time and keeps the services' permissions. The other tables are renamed with the prefix old_.
 
--- Lock the inbox and the outbox first, so that services and handlers wait for the upgrade. A waiting pod of the old version may
--- already have locked another table that the upgrade needs, which is a deadlock. So after a short timeout, release all locks and
--- retry, before PostgreSQL detects the deadlock and aborts a transaction.
+-- Lock the inbox and the outbox first, so that services and handlers wait for the upgrade. Locking the other tables can deadlock with an old
+-- pod. So time out quickly and retry, before PostgreSQL aborts one of the transactions.
 DO $$
 DECLARE
   started CONSTANT timestamptz := clock_timestamp();

@@ -1,4 +1,4 @@
--- Returns whether and since when the consumer has received messages, whether it has a maintain process, and whether it was restored.
+-- Returns the state of a consumer, which the command `inbox-history` checks before it imports past events.
 SELECT inbox_has_applied(:consumer, 'infinity')
          OR EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = :consumer AND discarded_at IS NULL) AS has_begun,
        EXISTS (SELECT FROM twinbox_retention WHERE consumer = :consumer) AS has_maintain,

@@ -12,9 +12,8 @@ CREATE TEMPORARY TABLE source_row (
 
 CREATE INDEX ON source_row (id);
 
--- The table history lists the topic's events. Published events are numbered in delivery order. Unpublished events have a message key, but
--- no position, batch or message_id.
--- An event's payload is in the outbox row "seq" or, if seq is NULL, in the BigQuery row "line". If both are NULL, the payload is missing.
+-- Lists the topic's events. "position" is the delivery order, and is NULL for unpublished events.
+-- The payload comes from the outbox row that "seq" refers to, or else from the BigQuery row that "line" refers to.
 CREATE TEMPORARY TABLE history (
   position     bigint,
   batch        bigint,

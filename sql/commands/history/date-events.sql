@@ -3,11 +3,10 @@
 UPDATE history AS h
 SET (is_waived, is_undated) = (
   SELECT (min(r.watermark) < CAST(:calls_from AS timestamptz)) IS TRUE,
-         -- If a BigQuery row has changed since it was emitted, its timestamp may have moved forward too. A recent timestamp then does not
-         -- prove that the event is recent, so mark the event as undated.
+         -- Treat an event's age as unknown if its BigQuery row looks recent but has been edited. The edit may have updated the timestamp.
          bool_or(r.watermark < CAST(:calls_from AS timestamptz)
                  OR r.watermark IS NOT NULL AND substr(sha256(r.payload), 1, 16) IS NOT DISTINCT FROM h.payload_hash) IS NOT TRUE
-         -- An event that was emitted after `inbox-history` queried BigQuery may be missing from the result. Treat it as recent.
+         -- An event emitted after `inbox-history` queried BigQuery is known to be recent, even though no BigQuery row gives its date.
          AND (count(*) > 0 OR h.emitted_at < CAST(:read_at AS timestamptz))
   FROM source_row AS r
   WHERE r.id = h.id)

@@ -1,4 +1,4 @@
--- `inbox-history` skips the external calls for events older than --calls-from. Returns what prevents that, such as events of unknown age.
+-- Finds problems that keep `inbox-history` from skipping the external calls of past events, such as events of unknown age.
 SELECT count(*) FILTER (WHERE is_undated) AS undated,
        min(CAST(id AS text)) FILTER (WHERE is_undated) AS example,
        to_char(max(emitted_at) FILTER (WHERE is_undated) AT TIME ZONE 'UTC' + interval '1 microsecond',
@@ -8,7 +8,7 @@ SELECT count(*) FILTER (WHERE is_undated) AS undated,
         FROM produce_watermark AS w
         WHERE topic_name = :topic
           AND source IS DISTINCT FROM CAST(:query_source AS text)
-          -- Derive the source's lookback from its recorded runs.
+          -- Subtract the lookback, which is how far before the watermark the source's runs have started to read.
           AND watermark - (SELECT coalesce(max(r.watermark - r.since), '0')
                            FROM produce_run AS r
                            WHERE (r.topic_name, r.source, r.backfill) = (w.topic_name, w.source, w.backfill))

@@ -20,8 +20,7 @@ placed AS (
   SELECT *,
          CASE
            WHEN seq IS NULL THEN line
-           -- Events that are still in the outbox normally sort last, as the newest. But an old event may still be there because it was
-           -- republished. Sort it among the old events, by its position in the BigQuery result.
+           -- A republished event looks new in the outbox, although it is old. So sort it by its position in the BigQuery result.
            WHEN jsonb_exists(attributes, 'outbox_created_at') AND emitted_at < (SELECT max(emitted_at) FROM event WHERE seq IS NULL) THEN line
          END AS early
   FROM event

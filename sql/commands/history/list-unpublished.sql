@@ -21,7 +21,7 @@ WITH event AS (
 )
 INSERT INTO history (id, emitted_at, seq, line, source, payload_hash, is_waived, key)
 SELECT id, created_at, seq, line, source, substr(sha256(payload), 1, 16),
-       -- is_waived says whether to skip the external call. Without --calls-from it is NULL, so an earlier choice is kept.
+       -- Skip the external calls of events older than --calls-from. Without that option, this is NULL, which means "leave unchanged".
        created_at < nullif(CAST(:calls_from AS timestamptz), 'infinity'),
        CASE
          WHEN :key_parts = 'attributes.outbox_id' THEN CAST(id AS text)

@@ -11,9 +11,8 @@ CROSS JOIN LATERAL (
   UNION ALL
   SELECT payload, outbox_attributes(CAST(attributes AS jsonb)), ordering_key FROM source_row WHERE line = h.line AND h.seq IS NULL
   OFFSET 0) AS event
--- The attributes outbox_created_at and outbox_doubt warn that an event may have been handled before. Remove them, because the event is new
--- to this consumer. Keep outbox_doubt if the database was restored, because the restore may have erased the record that the consumer
--- handled the event.
+-- The event is new to this consumer, so remove the attributes that mark it as a possible duplicate. After a database restore, keep outbox_doubt,
+-- because the consumer may have handled the event and lost the record of it.
 CROSS JOIN LATERAL (
   SELECT event.attributes - 'outbox_created_at' - CASE WHEN :is_restored THEN '{}' ELSE ARRAY['outbox_doubt'] END
            || jsonb_build_object('outbox_id', h.id) AS sent) AS attributes

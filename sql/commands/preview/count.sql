@@ -1,5 +1,4 @@
--- Counts the query's rows by what produce would do with them (new, known, changed or rejected). If several rows have the same event and the
--- same outcome, all but one count as "repeated".
+-- Counts the query's rows by what `produce` would do with them. Duplicate rows of an event are counted separately, as "repeated".
 SELECT name AS state, coalesce(rows, 0) AS rows, meaning, example
 FROM (VALUES (1, 'new', 'would be emitted'),
              (2, 'known', 'already emitted or discarded, so not emitted again'),

@@ -1,4 +1,4 @@
--- Adds up the amounts of the new events by group. An event's first fields are the --by columns, and the remaining fields are amounts.
+-- Adds up the amounts of the new events for `preview`. The array "fields" holds the values to group by, followed by the amounts.
 WITH total AS (
   SELECT fields[1 : (:by)] COLLATE "C" AS names, i, count(*) AS events, sum(amount) AS amount, count(*) - count(amount) AS missing
   FROM judged

@@ -9,6 +9,6 @@ FROM (SELECT used_by,
       WHERE setting IN ('topic.name', 'twinbox.consume.key')
       GROUP BY used_by) AS known (consumer, topic, key_parts)
 FULL JOIN transactional_inbox_consumer USING (consumer)
--- A consumer that was added after the backup may be listed only in twinbox_retention, which its `maintain` process writes.
+-- Also look in twinbox_retention, which may be the only table that lists a consumer added after the backup.
 FULL JOIN (SELECT DISTINCT consumer FROM twinbox_retention WHERE consumer <> '') AS maintained USING (consumer)
 ORDER BY consumer

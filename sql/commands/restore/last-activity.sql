@@ -1,5 +1,5 @@
--- Returns the time of the consumer's last activity, if that was after the given backup and before the consumer was stopped. A result means
--- that the database was not really restored to that backup.
+-- Checks the backup time that the operator has given. Returns the time of the consumer's last activity if it is later than the backup, which shows
+-- that the backup time is wrong. Returns nothing if that activity is later than --stopped.
 SELECT to_char(activity AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
 FROM greatest(
   (SELECT seen_at FROM transactional_inbox_consumer WHERE consumer = :consumer),

@@ -22,8 +22,8 @@ WITH event AS (
 ),
 in_its_key AS (
   SELECT *,
-         -- Events created before the consumer stopped ("early") may be lost. So may all events ahead of them with the same ordering key.
-         -- Those can have a later created_at, because created_at is only the time when the emitting transaction began.
+         -- The restore may have lost any event created before the consumer stopped ("early"). Also include its predecessors with the same ordering
+         -- key, because created_at does not always follow the order of the events.
          early OR ordering_key IS NOT NULL AND bool_or(early) OVER later AS affected,
          ordering_key IS NOT NULL AND bool_or(received AND discarded IS NOT TRUE) OVER later AS overtaken
   FROM event

@@ -1,5 +1,5 @@
--- Lists the consumers whose calls an operator must look up at the external service, with instructions. Right after a restore, it lists
--- every consumer that makes calls. Later, it lists only those with calls whose outcome the restore has left unknown.
+-- Lists the consumers whose external calls an operator must verify after a database restore, with instructions. Right after the restore, these are
+-- all consumers that make calls. Later, they are those that still have unverified calls.
 SELECT consumer, call_doubt_advice(consumer) AS advice
 FROM (SELECT consumer FROM transactional_inbox_consumer WHERE repeat_call IS NOT NULL AND :has_restored
       UNION

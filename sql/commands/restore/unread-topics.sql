@@ -2,8 +2,8 @@
 -- events could overtake them.
 SELECT topic_name FROM produce_run WHERE backfill = '' AND started_at > CAST(:backup AS timestamptz) - interval '7 days'
 UNION
--- Include topics that run rarely, because the restore may have erased a manual run. Its events must be emitted again within 35 days, or they
--- will no longer be marked as possible duplicates.
+-- Also include topics that run rarely. Their lost events must be emitted again soon, because Twinbox marks events as possible duplicates for only 35
+-- days after a restore.
 SELECT topic_name FROM produce_schedule
 EXCEPT
 SELECT name FROM twinbox_pause WHERE part = 'produce'

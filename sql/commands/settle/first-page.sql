@@ -4,7 +4,7 @@ WITH after_hold AS (
   FROM made
   WHERE kind = 'complete'
     AND (SELECT created_at FROM transactional_inbox WHERE consumer = :consumer AND idempotency_key = key) > inbox_doubt_until(:consumer)
-  -- Leave out messages that an operator has repaired. Although they were applied after the restore, their calls may have been made before it.
+  -- A repaired message does not prove that the export covers the time after the restore, because its call may have been made earlier.
   EXCEPT
   SELECT unnest(keys) FROM twinbox_audit WHERE at >= (SELECT max(backup) FROM twinbox_restore)
 )

@@ -18,8 +18,8 @@ split AS MATERIALIZED (
     ORDER BY n DESC
     LIMIT 1) AS message (key, rest) ON true
 ),
--- A hand-written CSV export may list message keys instead of full idempotency keys (KEY instead of KEY/charge). Such a row normally proves
--- that the call was made. This CTE finds signs that it could mean another consumer's call, or only one request of a call.
+-- Find reasons not to trust CSV rows whose idempotency key has no suffix (KEY instead of KEY/charge). If there are none, such a row proves that the
+-- call was made, because hand-written files often omit the suffix.
 ambiguous AS MATERIALIZED (
   -- The external service's CSV export has both KEY and a suffixed form such as KEY/charge. The plain KEY then does not prove that the whole call
   -- was made. It may be only the call's first request, or another consumer's call.
@@ -32,8 +32,8 @@ ambiguous AS MATERIALIZED (
     AND (EXISTS (SELECT FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (consumer, :consumer) GROUP BY value HAVING count(*) = 2)
          OR EXISTS (SELECT FROM split WHERE suffix = 'none' AND inbox_knows(consumer, key)))
   UNION ALL
-  -- This consumer adds a suffix to its idempotency keys. If the service's export lists an older call without a suffix, the export may
-  -- include the calls of another consumer, which uses another database.
+  -- This consumer's idempotency keys have a suffix. So an older key without one suggests that the external service's CSV export also lists another
+  -- consumer's calls.
   SELECT key
   FROM split, own
   WHERE suffix = 'none'

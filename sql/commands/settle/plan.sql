@@ -1,4 +1,4 @@
--- Decides from the export how to settle each of the consumer's calls in doubt, or why the call has to stay in doubt.
+-- Plans the command `call-settle`. Uses the external service's CSV export to decide which calls were made before a database restore.
 CREATE TEMPORARY TABLE plan ON COMMIT DROP AS
 WITH record AS (
   SELECT key, min(response) FILTER (WHERE kind = 'complete') AS response, count(DISTINCT (sent_key, response)) FILTER (WHERE kind = 'complete') AS complete
@@ -25,8 +25,8 @@ SELECT m.id, record.response,
          WHEN :others = 'make' AND EXISTS (SELECT FROM made WHERE kind = 'unknown') THEN 'unknown keys'
          WHEN :others <> ALL (allows) THEN substring(state FROM 'in flight|partly done|unclear')
          WHEN :others = 'make' AND NOT EXISTS (TABLE proof) THEN 'no proof'
-         -- After a change of settings, the consumer may have used two accounts at the service, and the export may cover only one. So make
-         -- the calls that are missing from the export only if the operator confirms with --complete-since that it is complete.
+         -- A call that is missing from the service's export may have been made with another account, if the consumer's settings have changed. So
+         -- require the operator to confirm with `--complete-since` that the export lists all calls.
          WHEN :others = 'make' AND CAST(:since AS timestamptz) IS NULL AND (SELECT call_settings_advice(:consumer)) IS NOT NULL THEN 'two accounts'
          WHEN c.waived THEN 'waive'
          ELSE :others
@@ -37,8 +37,8 @@ LEFT JOIN record USING (key)
 WHERE m.consumer = :consumer
   AND (is_in_doubt
        OR state = 'in flight' AND c.doubt <> 'settled'
-       -- An earlier run of call-settle may have stored a wrong response, on which the handler now fails. Include such calls, so that this
-       -- run can replace the response.
+       -- Also include failing messages whose saved response differs from the one in the service's export. An earlier run of `call-settle` may have
+       -- saved a wrong response, which this run can correct.
        OR c.doubt <> 'settled' AND complete = 1 AND c.answer <> record.response
           AND (SELECT NOT replay AND state IN ('dead', 'retrying') FROM inbox_message WHERE id = m.id))
   AND (CAST(:ids AS text) IS NULL OR m.id IN (SELECT id FROM inbox_find(:topic, :source, :consumer, :key_parts, :ids)))

@@ -1,5 +1,5 @@
--- Returns the idempotency keys in the service's export whose events are still scheduled or unpublished after a restore. Includes only
--- events with the attribute outbox_doubt, which makes the consumer wait for an operator instead of repeating the call.
+-- Finds calls that the external service has already received, but whose events will be published again after a database restore.
+-- Returns their idempotency keys. Only events marked as possible duplicates count, because the consumer will not repeat their calls.
 WITH event AS (
   SELECT id, topic_name, payload, doubt || attributes AS attributes
   FROM pubsub_outbox_scheduled, outbox_scheduled_doubt(scheduled_at, due_at)

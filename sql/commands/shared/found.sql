@@ -1,10 +1,9 @@
--- Returns whether any of the ids that an operator passed to a repair exists. If the repair changed nothing, this shows whether the work was
--- already done or the ids were wrong.
+-- Returns whether any id that was passed to a repair command exists. This tells "already repaired" from "wrong id" when the command changed nothing.
 WITH asked AS (
   SELECT unnest((CAST(:asked AS text[]))[1 : 1000]) AS id
 )
--- A group of failures counts as already repaired only if it is in the audit trail and is now empty. If it still has failures, the repair has
--- skipped them because they belong to another topic or consumer.
+-- A group of failures counts as repaired only if it is now empty. The audit trail alone is no proof, because a repair skips the failures of other
+-- topics and consumers.
 SELECT EXISTS (SELECT FROM asked
                WHERE EXISTS (SELECT FROM twinbox_audit WHERE asked.id = ANY (groups))
                  AND NOT EXISTS (SELECT FROM twinbox_failure WHERE group_id = asked.id))
@@ -16,8 +15,7 @@ SELECT EXISTS (SELECT FROM asked
            LEFT JOIN inbox_message AS m ON m.id = r.stored
            WHERE CASE
                    WHEN m.id IS NOT NULL THEN :consumer IN (m.consumer, '')
-                   -- A stored message's row is deleted when the message is applied. So its id counts as found if it was ever assigned, even
-                   -- if the row is gone.
+                   -- Accept the id of a stored message that no longer exists, because applying a message deletes its row.
                    WHEN r.kind = 'stored' THEN r.is_known
                    ELSE EXISTS (SELECT FROM transactional_inbox WHERE consumer = r.consumer AND idempotency_key = r.key)
                  END)

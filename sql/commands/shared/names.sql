@@ -1,5 +1,4 @@
--- Lists the topics and consumers that have run in this database, each with its topic, source and twinbox.consume.key. A setting is left
--- empty if the database knows no value for it, or several.
+-- Lists the topics and consumers that have run in this database, with their settings. A setting is empty unless exactly one value is recorded.
 WITH RECURSIVE emitted (topic) AS (
   -- Find the distinct topics with one index lookup each, instead of scanning the outbox.
   SELECT min(topic_name) FROM pubsub_outbox

@@ -47,7 +47,7 @@ EXCEPTION WHEN data_exception OR internal_error THEN
 END
 $$;
 
--- Normalises a row for comparison, including its domains, arrays and composite types. The row may omit columns.
+-- Normalises the values in a row's JSON, so that a test can compare expected and actual rows. The row may omit columns.
 CREATE FUNCTION pg_temp.comparable(written json, its_type regtype)
 RETURNS json
 LANGUAGE plpgsql
@@ -85,8 +85,8 @@ RETURNS json
 LANGUAGE sql
 AS $$
   SELECT pg_temp.comparable(
-           -- A test may expect a scheduled event to have a delay such as 1 month. Convert that to its exact length from today, to compare
-           -- it with the actual delay. Only actual rows have the column xmin, so a row without it is the test's expectation.
+           -- Convert an expected delay such as "1 month" to days from now, so that it can be compared with the actual delay. Expected rows are those
+           -- without the system column xmin.
            CASE WHEN relname = 'scheduled_events' AND relnamespace = pg_my_temp_schema() AND content -> 'xmin' IS NULL AND content ->> 'delay' IS NOT NULL
                 THEN CAST(CAST(content AS jsonb) || jsonb_build_object('delay', now() + CAST(content ->> 'delay' AS interval) - now()) AS json)
                 ELSE content END,

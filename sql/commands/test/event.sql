@@ -3,7 +3,7 @@ WITH named AS (
   SELECT * FROM twinbox_resolve(:topic, :source, coalesce(:consumer, ''), :key_parts, ARRAY[CAST(:id AS text)])
 )
 (SELECT payload,
-        -- Leave out the attributes that only Twinbox and Google may set. If an operator assigned the message key, add it as an attribute.
+        -- Leave out reserved attributes, which a test may not set. Add the message key as an attribute if an operator has assigned it.
         (SELECT CAST(jsonb_object_agg(key, value) AS text)
          FROM (SELECT * FROM json_each_text(attributes)
                UNION ALL
@@ -16,7 +16,7 @@ WITH named AS (
  FROM transactional_inbox_dead_letter
  LEFT JOIN transactional_inbox_call USING (consumer, idempotency_key)
  WHERE id IN (SELECT stored FROM named)
-    -- Fall back to another consumer's stored copy of the same event.
+    -- If this consumer has no stored message for the event, use that of another consumer.
     OR idempotency_key IN (SELECT key FROM named WHERE NOT is_known OR key = CAST(event AS text))
  ORDER BY id NOT IN (SELECT stored FROM named WHERE stored IS NOT NULL), id)
 UNION ALL

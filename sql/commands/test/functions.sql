@@ -27,7 +27,7 @@ CREATE TEMPORARY VIEW scheduled_events AS
 SELECT topic_name, event_key, pg_temp.readable_payload(payload) AS payload, due_at - scheduled_at AS delay, due_at, attributes, ordering_key, id, source, xmin
 FROM pubsub_outbox_scheduled;
 
--- Runs an SQL script, which cannot commit. For pg_dump output, skips the psql commands and undoes the empty search path.
+-- Runs an SQL script inside the test's transaction. Restores search_path afterwards if the script has cleared it, as pg_dump's scripts do.
 CREATE FUNCTION pg_temp.run(statements text)
 RETURNS void
 LANGUAGE plpgsql
@@ -62,7 +62,7 @@ AS $$
 DECLARE
   columns text := (SELECT string_agg(quote_ident(key), ', ') FROM json_object_keys(content) AS key);
 BEGIN
-  -- A test cannot know the id of a scheduled event, so call outbox_schedule, which computes the id.
+  -- Insert a scheduled event through outbox_schedule, which computes the id that the test has left out.
   IF name = 'pubsub_outbox_scheduled' AND content -> 'id' IS NULL THEN
     PERFORM pg_temp.comparable_row(name, content),
             outbox_schedule(topic_name, coalesce(payload, '{}'), attributes, ordering_key, event_key, coalesce(source, 'service'),

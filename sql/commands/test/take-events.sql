@@ -1,5 +1,4 @@
--- Removes the topic's events from the outbox and returns them, imitating dispatch. Sorting by the column other_order reverses the events,
--- but keeps the order within each ordering key.
+-- Removes the topic's events from the outbox and returns them. Tests can sort by other_order to deliver them in a second order that Pub/Sub allows.
 WITH queued AS (
   DELETE FROM pubsub_outbox_queue
   WHERE topic_name = :topic

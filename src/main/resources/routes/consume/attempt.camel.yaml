@@ -11,7 +11,7 @@
             steps:
               - process:
                   id: attempt-memory
-                  description: Stores a huge message as a dead letter before processing it, so that it is not retried if the process runs out of memory
+                  description: Saves a huge message as a dead letter in advance, so that it cannot crash the process repeatedly by exhausting its memory
                   ref: messageMemory
               - filter:
                   id: attempt-has-call
@@ -22,7 +22,7 @@
                   steps:
                     - process:
                         id: attempt-answer
-                        description: Calls the external service through direct:call, unless an earlier attempt got a response. Then waits for its turn to use the database
+                        description: Calls the external service (direct:call) before the transaction begins, unless a response is already saved
                         ref: callBeforeTransaction
               - to:
                   id: attempt-apply
@@ -37,5 +37,5 @@
                 steps:
                   - process:
                       id: attempt-store
-                      description: Stores the failed message through direct:dead-letter. In a batch, rethrows instead, because another message may be at fault
+                      description: Stores the failed message through direct:dead-letter. If a batch failed, rethrows the error, because it is unknown which message caused it
                       ref: deadLetters

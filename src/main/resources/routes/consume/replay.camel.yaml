@@ -2,8 +2,7 @@
     id: replay
     description: Retries stored messages when their backoff has ended or an operator replays them
     note: >-
-      The transaction that applies a stored message also deletes it, and claims the next message with the same ordering key. The
-      poll strategy waits until a message may be due and the consumer has capacity for it.
+      Polls only when a stored message may be due and the consumer has capacity for it.
     from:
       id: replay-poll
       uri: scheduler

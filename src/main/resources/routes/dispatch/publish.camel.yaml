@@ -17,7 +17,7 @@
             steps:
               - to:
                   id: publish-read
-                  description: Reads the claimed events. parametersCount avoids a metadata query for each batch, and lets payloads arrive in binary
+                  description: Reads the claimed events. Setting parametersCount saves a metadata query, and lets PostgreSQL send payloads in binary
                   uri: sql:classpath:sql/dispatch/read-events.sql
                   parameters:
                     parametersCount: 1
@@ -29,7 +29,7 @@
                   method: adjust
               - to:
                   id: publish-send
-                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if the outcome of every event is unknown
+                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if Pub/Sub gave no definite answer for any of them
                   uri: google-pubsub
                   parameters:
                     projectId: "{{google.cloud.project}}"

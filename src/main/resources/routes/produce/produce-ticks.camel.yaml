@@ -1,6 +1,6 @@
 - route:
     id: produce-ticks
-    description: Runs the route produce at each time of the topic's schedule, in only one of the processes
+    description: Starts the route "produce" on the topic's schedule. Only one process performs each run
     precondition: "'{{twinbox.produce.interval}}' == 'schedule'"
     from:
       id: produce-ticks-poll
@@ -12,6 +12,6 @@
       steps:
         - bean:
             id: produce-ticks-run
-            description: Calls direct:produce if a run is due, and holds a lease (sql/ticks/claim.sql) to keep other processes out
+            description: Calls direct:produce at each scheduled time. A lease (sql/ticks/claim.sql) ensures that only one process does so
             ref: produceTicks
             method: "runIfDue(${ref:producerTemplate}, ${ref:producePause})"

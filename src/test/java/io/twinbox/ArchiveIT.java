@@ -77,7 +77,7 @@ class ArchiveIT {
       running.destroy();
     }
     assertThat(exitCode(running)).isEqualTo(143);
-    // The launcher passed SIGTERM on to Java, which stopped PostgreSQL, so `status` must fail.
+    // `status` must fail now, because stopping the launcher must also stop the local PostgreSQL.
     run(3, inProject + "status");
   }
 

@@ -197,7 +197,7 @@ class TutorialIT {
     return match.group(1);
   }
 
-  /** Compares output with the tutorial, where … matches any text, or any lines if it is alone. */
+  /** Compares a command's output with the tutorial, in which "…" is a wildcard. */
   private static void assertShown(String command, String actual, String shown) {
     String pattern =
         comparable(shown)

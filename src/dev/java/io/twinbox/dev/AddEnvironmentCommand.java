@@ -164,7 +164,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
             .collect(Collectors.joining());
   }
 
-  /** Builds main.tf from the first environment's module inputs, without its Google project ids. */
+  /** Copies the first environment's Terraform settings, except for its Google project ids. */
   private String terraform(String module) {
     String own =
         module

@@ -41,7 +41,7 @@ public final class Backends implements AutoCloseable {
   /** The BigQuery stand-in, or null if the local run executes no query. */
   public final LocalBigQuery bigQuery;
 
-  /** Starts the backends. Without a {@code devServer}, also starts PostgreSQL on {@code port}. */
+  /** Starts the local servers. PostgreSQL is started only if {@code devServer} is null. */
   Backends(int port, String devServer, boolean needsBigQuery) {
     bigQuery = needsBigQuery ? LocalBigQuery.start(PROJECT) : null;
     postgres = devServer == null ? LocalPostgres.start(port) : null;

@@ -13,7 +13,7 @@ import java.util.Set;
 /** Detects the file edits that require a local run to restart, as Twinbox cannot reload them. */
 final class Edits {
 
-  /** Matches the files whose edits invalidate the stored data, so that the run must start empty. */
+  /** Editing one of these files restarts the local run with an empty database. */
   private static final String DATA_FILES =
       "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
 

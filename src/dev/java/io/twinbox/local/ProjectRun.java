@@ -65,7 +65,7 @@ public final class ProjectRun implements AutoCloseable {
   private boolean effectIsCorrect;
   private boolean isClosed;
 
-  /** Prepares a run. The arguments are settings for every folder, and the port is PostgreSQL's. */
+  /** Prepares a local run with PostgreSQL on {@code port}. All folders get {@code arguments}. */
   public ProjectRun(
       List<Path> roots, Map<String, String> arguments, int port, Guide guide, PrintWriter out) {
     this.roots = roots;
@@ -122,7 +122,7 @@ public final class ProjectRun implements AutoCloseable {
     }
   }
 
-  /** Starts or restarts the project, with empty backends if fresh. Returns false on failure. */
+  /** Starts or restarts the project, and returns false on failure. A fresh start resets data. */
   synchronized boolean start(boolean isFresh) {
     stop(isFresh);
     try {

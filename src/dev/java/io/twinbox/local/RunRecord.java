@@ -180,7 +180,7 @@ public final class RunRecord implements AutoCloseable {
           runs.add(JSON.readValue(Channels.newInputStream(file), Run.class));
         }
       } catch (JacksonException e) {
-        // Skip a record that is still being written, because its run is not ready.
+        // Skip an incomplete file, because the local run that is writing it is still starting.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

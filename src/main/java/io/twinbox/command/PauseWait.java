@@ -12,7 +12,6 @@ final class PauseWait {
 
   private static final String RUNNING = "still_running";
 
-  /** The row that the operation {@code pause} returned. Each poll updates this row. */
   private final Map<String, Object> pause;
 
   private final PrintWriter err;

@@ -178,9 +178,8 @@ final class PreviewCommand implements Callable<Integer> {
   }
 
   /**
-   * Throws if the command {@code produce} would refuse to start because a name, such as the topic's
-   * or the source's, has changed. Call this after printing the preview's row counts, because the
-   * user needs them to decide whether the new name is safe.
+   * Throws if {@code produce} would refuse to start, for example after a topic was renamed. Print
+   * the preview first, because the user needs its row counts to judge whether the rename is safe.
    */
   private void requireAcceptedNames(JdbcClient jdbc) {
     List<Finding> refusals =

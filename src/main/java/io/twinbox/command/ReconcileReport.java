@@ -31,7 +31,7 @@ import org.springframework.util.StringUtils;
 record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void print(ReconciledFolder folder) {
-    // Print no advice for published events: each consumer's report shows if they were applied.
+    // Suggest no next step for published events, because the consumers' reports cover them.
     printStates(
         folder.states.stream()
             .map(s -> s.state().equals("published") ? s.withoutNextStep() : s)

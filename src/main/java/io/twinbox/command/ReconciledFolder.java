@@ -38,10 +38,7 @@ final class ReconciledFolder implements AutoCloseable {
 
   String error;
 
-  /**
-   * True if events exist but could not be checked, because their source seems empty. Either
-   * query.sql returned no rows, or the outbox has no events of the topic.
-   */
+  /** True if events went unchecked, because query.sql or the outbox unexpectedly had no rows. */
   boolean readNothing;
 
   private final String program;
@@ -51,15 +48,14 @@ final class ReconciledFolder implements AutoCloseable {
   private Settlement settled;
   private String topic;
 
-  /** The time from which the ledger's amounts may still change, because events are pending. */
+  /** Events from this time onwards may not have been applied yet, so their totals can change. */
   private Instant openSince = Instant.MIN;
 
   /**
    * Prepares to reconcile a folder.
    *
-   * @param program the prefix of the repair commands in the report, such as "twinbox"
-   * @param mayLackOutbox whether the topic's outbox may be in another database. If so, events are
-   *     not traced when this database has none of the topic
+   * @param program the program name for suggested commands, such as "twinbox"
+   * @param mayLackOutbox whether the topic's outbox may be in another database
    */
   ReconciledFolder(Path dir, String program, boolean mayLackOutbox, Consumer<String> progress) {
     this.mayLackOutbox = mayLackOutbox;
@@ -69,13 +65,11 @@ final class ReconciledFolder implements AutoCloseable {
   }
 
   /**
-   * Traces events from their source to the inbox, and compares amounts. If tracing fails, the
-   * amounts are still compared before the error is thrown.
+   * Traces events from their source to the inbox, and compares amounts even if tracing fails.
    *
-   * @param from the start of the time range. Null means the start of the previous billing period,
-   *     or earlier if older amounts differed or were never compared
-   * @param until the end of the time range. If null, events are traced until now, and amounts are
-   *     compared up to the time before which all events have been processed
+   * @param from the start of the time range, or null to cover the previous billing period and any
+   *     older amounts that have not been confirmed
+   * @param until the end of the time range, or null for as late as possible
    */
   void reconcile(Environment settings, Instant from, Instant until, int limit, boolean scheduled)
       throws SQLException, IOException, InterruptedException {

@@ -59,8 +59,8 @@ final class Scope {
     if (!isForEachTopic()) {
       return look.with(settings);
     }
-    // Consumers of messages from outside Twinbox have an empty topic name. Query that name last,
-    // because it matches all consumers, and the loop below must drop the rows it has already seen.
+    // Query the empty topic name last, because it matches every consumer. It should add only the
+    // consumers that belong to no Twinbox topic.
     List<String> topics =
         RecordedName.in(databases).stream()
             .map(RecordedName::topic)
@@ -87,7 +87,7 @@ final class Scope {
         rows, List.of(), false, false, false, leftOut == null ? null : leftOut + rows.size(), null);
   }
 
-  /** Whether all requested ids exist. The command {@code event} lists unknown ids too. */
+  /** Checks each row's content, because the command {@code event} also lists ids it cannot find. */
   private static boolean hasFoundAll(Result result) {
     return !result.rows().isEmpty()
         && result.rows().stream()

@@ -90,7 +90,7 @@ final class TestCommand implements Callable<Integer> {
     from = id;
   }
 
-  /** Creates the command. {@code local} is null outside twinbox-dev.jar. */
+  /** {@code local} is null in the production jar, which has no embedded servers. */
   TestCommand(Environment environment, LocalBackends local) {
     this.local = local;
     this.environment = environment;

@@ -24,7 +24,7 @@ public final class Edition {
   public static final String V0_7 = "0.7";
   public static final String V0_9 = "0.9";
 
-  /** The setting with the stand-in service's URL. Only the command `twinbox run` sets it. */
+  /** The setting in which {@code twinbox run} passes the URL of its mock external service. */
   public static final String STAND_IN = "local-run.stand-in";
 
   public static final String ALLOWED_HOSTS = "local-run.allowed-hosts";
@@ -62,7 +62,7 @@ public final class Edition {
     return includes(settings, V0_7) && !settings.containsProperty(STAND_IN);
   }
 
-  /** Returns notes on how edition 0.9 would change the folder's external call and its query. */
+  /** Tells the user what would change for this folder with {@code twinbox.edition=0.9}. */
   public static Stream<Finding> changes(Environment settings) {
     Path dir = TopicSettings.folder(settings);
     boolean hasLimit = Folders.hasQuery(dir) && isSet(settings, "twinbox.produce.max-events");
@@ -95,7 +95,7 @@ public final class Edition {
         "twinbox.consume.repeat-call");
   }
 
-  /** Returns a finding if provider.url comes from a variable that other consumers may share. */
+  /** Warns if the consumer uses the variable PROVIDER_URL, which may be meant for another one. */
   public static Optional<Finding> sharedProvider(Environment settings) {
     Optional<String> own =
         TopicSettings.inFile(settings, PROVIDER).map(settings::resolvePlaceholders);

@@ -37,9 +37,8 @@ public final class QueryText {
   private final List<Replacement> replacements = new ArrayList<>();
 
   /**
-   * Reads an SQL file, and fills its placeholders from the settings of the file's own folder. Those
-   * settings are loaded here if {@code settings} belongs to another folder. Throws if a value is
-   * missing or is not an SQL identifier.
+   * Reads an SQL file, and fills its placeholders from the settings of the file's folder. Throws if
+   * a value is missing or is not an SQL identifier.
    */
   public QueryText(Path file, Environment settings) {
     this.file = file;

@@ -24,8 +24,8 @@ import org.springframework.util.PlaceholderResolutionException;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Resolves property placeholders in routes. A value from outside the properties files may be a
- * secret. Its trailing line break is removed, and it is not searched for further placeholders.
+ * Resolves property placeholders in routes. Values from outside the properties files may be
+ * secrets, so they are used literally, except that a trailing line break is removed.
  */
 public final class Secrets extends DefaultPropertiesParser {
 
@@ -52,8 +52,8 @@ public final class Secrets extends DefaultPropertiesParser {
           "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
   /**
-   * Matches the names of Twinbox's own settings. Their values keep any trailing line break, because
-   * some are used to compute event ids, which must not change.
+   * Matches the names of Twinbox's own settings. A trailing line break is not trimmed from their
+   * values, because trimming could change the event ids that are computed from them.
    */
   private static final Pattern OWN_NAME =
       Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
@@ -125,8 +125,8 @@ public final class Secrets extends DefaultPropertiesParser {
   }
 
   /**
-   * Stops trailing line breaks from being trimmed off the settings that the expression uses. The
-   * expression builds an idempotency key, which trimming would change.
+   * Keeps trailing line breaks in the settings that an idempotency key is built from, because
+   * trimming them would change the key.
    */
   public void keepLineBreaks(String expression) {
     USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
@@ -160,8 +160,7 @@ public final class Secrets extends DefaultPropertiesParser {
     try {
       String masked = super.parseUri(text, lookup, defaults, optionals, nested);
       if (masked != null && masked.indexOf(BACKSLASH) >= 0) {
-        // Camel later drops a backslash that precedes {{ or }}, or is one of the last two
-        // characters. Double those backslashes, so that the secret stays intact.
+        // Double the backslashes that Camel would otherwise strip from the secret.
         masked =
             masked
                 .replaceAll("%c(?=[{%c]{2}|[}%c]{2})".formatted(BACKSLASH, OPEN, CLOSE), "$0$0")
@@ -191,13 +190,13 @@ public final class Secrets extends DefaultPropertiesParser {
   }
 
   /**
-   * Looks up the property {@code name} while {@code setting} is being resolved. Braces and
-   * backslashes in a possible secret are masked, so that they are not parsed as placeholders.
+   * Returns the value of the property {@code name}. If it may be a secret, its braces and
+   * backslashes are masked, so that they are not parsed as placeholders.
    */
   private String find(String setting, String name) {
     Object value = null;
-    // Values from properties files are not secrets. Check every property source for the value,
-    // because Spring Boot's first source may be just a combined view of the others.
+    // Do not treat a value as a secret if it comes from a properties file. Look past the first
+    // source that has it, because that may be Spring Boot's combined view of all sources.
     for (PropertySource<?> source : settings.getPropertySources()) {
       Object own = source.getProperty(name);
       value = value == null ? own : value;
@@ -217,7 +216,7 @@ public final class Secrets extends DefaultPropertiesParser {
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);
   }
 
-  /** Tells references to other settings apart from a secret that happens to contain braces. */
+  /** Returns whether the braces in a value are placeholders, rather than part of a secret. */
   private boolean refersToSettings(String value) {
     List<String> names = REFERENCE.matcher(value).results().map(use -> use.group(1)).toList();
     return !names.isEmpty()

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class AckScheduler extends ScheduledThreadPoolExecutor {
 
-  /** Google's Pub/Sub client uses this many threads by default. */
+  /** The same number of threads as Google's Pub/Sub client uses by default. */
   private static final int THREADS = 6;
 
   AckScheduler() {

@@ -70,7 +70,7 @@ class CallBeforeTransaction implements Predicate, Processor {
     Delivery delivery = Delivery.of(exchange);
     delivery.callUnfinished = true;
     doubts.beforeCall(delivery);
-    // Only events that outbox-republish has published again have this attribute.
+    // Detect a republished event: only the command `outbox-republish` sets outbox_created_at.
     String createdAt = delivery.message.getAttributesOrDefault("outbox_created_at", null);
     if (createdAt != null && delivery.key != null) {
       calls.republished(delivery.key, createdAt);

@@ -24,12 +24,11 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets only one subscription at a time use a consumer's name. Two subscriptions with one consumer
- * name would share inbox entries, so only one of them would apply each event. A process with the
- * second subscription waits instead of failing, because the subscription may have been renamed, and
- * the old processes may be about to stop.
+ * Lets only one subscription at a time use a consumer's name. Otherwise both would share an inbox,
+ * and each would skip the events that the other has applied.
  *
- * <p>A process that fails the {@link StatementCheck} also waits, without claiming the name.
+ * <p>If the name is taken, the process waits, because a rollout may be about to stop the process
+ * that has it. A process also waits while its {@link StatementCheck} fails.
  */
 @Component
 @ConditionalOnRouteSet("consume")

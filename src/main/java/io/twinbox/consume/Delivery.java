@@ -26,10 +26,7 @@ final class Delivery implements SafeCopyProperty {
     /** Applies or stores the message, and throws if it can do neither. */
     void attempt(Delivery delivery);
 
-    /**
-     * Returns false once this message source is shutting down. Waiting Pub/Sub messages are then
-     * nacked, and failed attempts to store a message are no longer retried.
-     */
+    /** Returns false once shutdown has begun, so that waiting messages go back to Pub/Sub. */
     boolean isOpen();
 
     /** Whether the database may have been restored since the message was read from it. */
@@ -42,7 +39,7 @@ final class Delivery implements SafeCopyProperty {
       return false;
     }
 
-    /** Receives the next stored message, once the transaction that claimed it has committed. */
+    /** Hands over the stored message to process next. Called after the transaction commits. */
     default void tookNext(Map<String, Object> row) {}
   }
 
@@ -103,7 +100,7 @@ final class Delivery implements SafeCopyProperty {
       // on the first attempt too, so that the handler sees the same on every attempt.
       exchange.getMessage().removeHeader(GooglePubsubConstants.ORDERING_KEY);
     }
-    // Unlike a normal Camel property, this one survives a handler's removeProperties step.
+    // Use a safe-copy property, so that a handler's removeProperties step cannot remove it.
     exchange.getExchangeExtension().setSafeCopyProperty(PROPERTY, this);
   }
 
@@ -126,8 +123,8 @@ final class Delivery implements SafeCopyProperty {
   }
 
   /**
-   * Returns the error for when a user's edit of the built-in routes skips or repeats a message. It
-   * forbids retries, because they would bypass any filter added to {@code consume.camel.yaml}.
+   * Returns the error for a message that edited built-in routes have skipped or applied twice. The
+   * message is not retried, because a retry would bypass any filter in {@code consume.camel.yaml}.
    */
   static RetryException mishandled() {
     return new RetryException(
@@ -144,7 +141,7 @@ final class Delivery implements SafeCopyProperty {
     memory = bytes;
   }
 
-  /** Returns the bytes of heap that applying the message needs, or 0 for a small message. */
+  /** Returns the bytes of heap to reserve for this message. Small messages reserve none. */
   long memory() {
     return memory;
   }
@@ -157,7 +154,6 @@ final class Delivery implements SafeCopyProperty {
     return mayShare && memory == 0 && !heldBack;
   }
 
-  /** Records the commit of a transaction that applied the message or found it to be a duplicate. */
   void committed() {
     committed = true;
   }

@@ -48,11 +48,9 @@ class Doubts {
   }
 
   /**
-   * Throws if the database is on hold after a restore. Also throws for a stored message that was
-   * read before the latest hold began.
-   *
-   * <p>A restore is detected when a connection is opened. So this check is only reliable inside a
-   * transaction, which already has its connection.
+   * Throws if the database is on hold after a restore, or if the stored message was read before a
+   * restore. Call this inside a transaction, because a restore is only detected once a connection
+   * has been opened.
    */
   void requireNoHold(Delivery delivery) {
     if (hold.isHeld() || (delivery.isStored() && delivery.source.isOutdated())) {
@@ -69,9 +67,8 @@ class Doubts {
   }
 
   /**
-   * Blocks the message's external call if it may already have been made before a database restore.
-   * The same check runs when a message is stored, but at that time Twinbox may not yet know that
-   * the consumer makes calls.
+   * Blocks the message's external call if it may have been made before a database restore. Checking
+   * only when a message is stored is not enough, as the consumer's call may not be registered yet.
    */
   void beforeCall(Delivery delivery) {
     admit(delivery);

@@ -111,7 +111,7 @@ class LockWaits {
     if (!SqlState.isCancelled(failure)) {
       return false;
     }
-    // Wait for a running cancelWaits(), which may not have set lastCancel yet.
+    // Synchronize, because cancelWaits() may have cancelled a query but not yet set lastCancel.
     synchronized (this) {
       return lastCancel.isAfter(Instant.now().minusSeconds(5));
     }
@@ -124,7 +124,7 @@ class LockWaits {
     if (now - nextCheck < 0 || all.stream().allMatch(t -> now - t.began < t.maxWait.toNanos())) {
       return;
     }
-    // Postpone the next check for lock waits, unless the query below finds a waiting statement.
+    // Check less often while no statement is waiting for a lock.
     nextCheck = now + MAX_BATCH_WAIT.toNanos();
     try {
       List<Boolean> waiting =

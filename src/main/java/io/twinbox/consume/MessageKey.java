@@ -74,14 +74,14 @@ public class MessageKey implements Expression {
     if (values.size() == 1) {
       return values.get(0).getBytes(UTF_8).length <= MAX_BYTES ? values.get(0) : null;
     }
-    // Composite keys cannot collide, because neither an escaped value nor a hash contains a colon.
+    // Escape colons in the values, so that different lists of values never give the same key.
     String list = values.stream().map(ESCAPER::escape).collect(Collectors.joining(":"));
     return list.length() <= MAX_LIST_LENGTH
         ? list
         : Hashing.sha256().hashString(list, UTF_8).toString();
   }
 
-  /** Sets the message key attribute, so that the handler sees a key that an operator assigned. */
+  /** Copies the key into its attribute, so that the handler also sees manually assigned keys. */
   public PubsubMessage withKey(PubsubMessage message, String key) {
     return attribute == null || key == null
         ? message

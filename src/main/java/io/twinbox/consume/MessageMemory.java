@@ -30,7 +30,7 @@ class MessageMemory implements Processor {
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-  /** The heap needed per byte of payload, for copies as bytes, string, parser buffer and SQL. */
+  /** Heap bytes needed per payload byte, as decoding, parsing and SQL binding each make copies. */
   private static final int COPIES = 8;
 
   /** A parsed document needs at most this many times the memory of its text. */

@@ -22,13 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Decides which message a worker gets next. Each ordering key has a queue, and a message without an
- * ordering key is alone in its queue. A queue is either ready or assigned to one worker, so its
- * messages stay in order, and a slow message delays no other ordering key.
+ * Decides which message a worker gets next. Each ordering key has a queue, which only one worker
+ * serves at a time, so that its messages stay in order. A message without an ordering key gets its
+ * own queue.
  *
- * <p>Ready queues are served round-robin, with two exceptions. Messages that were stored in the
- * database go first. So do a few queues that keep priority until they are empty (see {@link
- * #draining}). See "How a message gets a thread" in docs/architecture.md.
+ * <p>Queues take turns, but stored messages and the queues in {@link #draining} go first. See "How
+ * a message gets a thread" in docs/architecture.md.
  */
 final class MessageScheduler {
 
@@ -53,13 +52,12 @@ final class MessageScheduler {
   private final Map<String, KeyQueue> byKey = new HashMap<>();
   private final Deque<KeyQueue> ready = new ArrayDeque<>();
 
-  /** Idle workers wait for this lock, so that a new message wakes only one of them. */
+  /** Lets only one idle worker at a time wait for work, so that a message does not wake all. */
   private final Object idleWorkers = new Object();
 
   /**
-   * The ordering keys whose queues have priority until they are empty. Emptying queues lets new
-   * pods take over work: Pub/Sub moves an ordering key to another pod only while this pod holds
-   * none of its messages.
+   * The ordering keys whose messages run first, so that other pods can take these keys over.
+   * Pub/Sub reassigns a key only when this pod holds none of its messages.
    */
   private final Set<String> draining = new HashSet<>();
 
@@ -74,8 +72,8 @@ final class MessageScheduler {
   /**
    * Creates an empty scheduler.
    *
-   * @param oversized the semaphore that is held while one message exceeds the memory limit
-   * @param maxDraining how many queues may have priority; must be less than the number of workers
+   * @param oversized lets only one message at a time exceed the memory limit
+   * @param maxDraining how many ordering keys may have priority at once; fewer than the workers
    */
   MessageScheduler(
       CallThrottle throttle, Pause pause, long memoryLimit, Semaphore oversized, int maxDraining) {
@@ -98,13 +96,12 @@ final class MessageScheduler {
     } else if (!delivery.isStored()) {
       queue.messages.addLast(delivery);
     } else if (queue.head().isStored() && queue.messages.size() <= MAX_HELD_BACK) {
-      // Stored messages must run before Pub/Sub messages with the same ordering key, so add this
-      // one at the front. The current head is already applied, and release() will remove it.
+      // Put this stored message first, because it must be applied before the messages from Pub/Sub.
+      // The previous first message has already been applied, so overtaking it is harmless.
       queue.messages.addFirst(delivery);
     } else {
-      // The queue for this ordering key is busy, so give the stored message its own queue. Newer
-      // messages in the busy queue cannot overtake it: the database holds them back. They then wait
-      // in the database instead of piling up in memory.
+      // Give the stored message its own queue, so that newer messages with its ordering key do not
+      // pile up in memory behind it. The order is safe, because the database holds them back.
       makeReady(new KeyQueue(null, new ArrayDeque<>(List.of(delivery))));
     }
   }
@@ -168,11 +165,10 @@ final class MessageScheduler {
   }
 
   /**
-   * Takes the next ready queue whose first message can start, or returns null. To start, a message
-   * needs enough free heap and a permit from the {@link CallThrottle}.
+   * Takes the next queue whose first message the free heap and the rate limit allow, or null.
    *
-   * <p>A stored message starts even while the consumer is paused, because claiming it from the
-   * database may already have used up one of its attempts.
+   * <p>A message that was already claimed from the database starts even during a pause, because it
+   * could otherwise lose one of its attempts.
    */
   private KeyQueue removeNext() {
     boolean paused = !pause.tryBegin();
@@ -232,8 +228,8 @@ final class MessageScheduler {
   }
 
   /**
-   * Returns whether the rate limiter lets the queue's first message start. A stored message has
-   * already passed the limiter. A held-back message is exempt, because it will only be stored.
+   * Returns whether the rate limiter lets the queue's first message start. A stored message already
+   * has a permit. A message that must wait for an earlier one needs none, as it makes no call yet.
    */
   private boolean acquirePermit(KeyQueue queue) {
     Delivery first = queue.head();
@@ -246,11 +242,8 @@ final class MessageScheduler {
   }
 
   /**
-   * Waits until the {@link CallThrottle} grants permits for stored messages. During the wait,
-   * messages from Pub/Sub get only every second permit.
-   *
-   * <p>Call this before claiming the messages in the database. A claim lasts only a minute or two,
-   * so it could expire during a wait for permits.
+   * Waits until the rate limit allows external calls for stored messages. They take turns with
+   * messages from Pub/Sub. Claim the messages only afterwards, as a claim could expire meanwhile.
    */
   synchronized List<Permit> awaitPermitsForStored(int limit, Duration timeout)
       throws InterruptedException {
@@ -271,7 +264,7 @@ final class MessageScheduler {
     }
   }
 
-  /** The wait is at most 50 ms, because no thread is woken when a throttle permit becomes free. */
+  /** Poll the rate limiter at least every 50 ms, because it does not wake waiting workers. */
   private long nanosUntilPermit() {
     long nanos = pause.allowsWork() ? throttle.nanosUntilPermit() : Long.MAX_VALUE;
     return Longs.constrainToRange(nanos, 2_000_000, 50_000_000);
@@ -310,11 +303,7 @@ final class MessageScheduler {
     return assignments;
   }
 
-  /**
-   * Ends an assignment, and makes its queue ready for the next worker.
-   *
-   * @param finished false if the messages stay in the queue to be assigned again
-   */
+  /** Called when a worker stops working on its messages. Unfinished messages stay queued. */
   synchronized void release(Assignment assignment, boolean finished) {
     for (Delivery delivery : assignment.messages) {
       memoryInUse -= delivery.memory();

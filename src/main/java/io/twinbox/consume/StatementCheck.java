@@ -17,11 +17,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps a process unready until the database has the tables and permissions that its handler's SQL
- * needs, so that a rollout stops while the old pods still work. The check ends once it has passed,
- * because dropping a table must not make all running pods unready.
+ * Fails the readiness probe until the database has the tables and permissions that the handler
+ * needs, so that a broken rollout stops early. Once passed, the check is not repeated, because
+ * dropping a table must not make all running pods unready.
  *
- * <p>This bean exists in every route set, because the readiness probe names it.
+ * <p>Processes without a handler need this bean too, because their readiness probe refers to it.
  */
 @Component("statements")
 class StatementCheck implements HealthIndicator {

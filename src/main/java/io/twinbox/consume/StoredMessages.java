@@ -39,10 +39,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
 
   private static final Duration MAX_PERMIT_WAIT = Duration.ofMillis(250);
 
-  /**
-   * How long the stored messages of one ordering key may be applied back to back. They then wait
-   * for the next poll of the database, so that other ordering keys get a turn.
-   */
+  /** How long to keep applying one ordering key's stored messages before other keys get a turn. */
   private static final Duration TIME_SLICE = Duration.ofMillis(250);
 
   private static final TypeReference<Map<String, String>> STRING_MAP = new TypeReference<>() {};
@@ -98,8 +95,8 @@ public class StoredMessages implements PollingConsumerPollStrategy {
   }
 
   /**
-   * Waits for the poll interval, unless more stored messages may already be due. Returns how many
-   * to claim, so that a quarter of the workers stay free for messages from Pub/Sub.
+   * Waits until the next poll is due, and returns how many stored messages to claim. The number
+   * leaves a quarter of the workers free for messages from Pub/Sub.
    */
   @SuppressWarnings("WaitNotInLoop") // Camel's scheduler calls this method in a loop.
   private synchronized int awaitNextPoll() throws InterruptedException {
@@ -253,10 +250,7 @@ public class StoredMessages implements PollingConsumerPollStrategy {
     return false;
   }
 
-  /**
-   * Ends a poll for stored messages, and releases the call permits that it has not used. The
-   * throttle would otherwise treat each of them as a call that never got a response.
-   */
+  /** Releases unused call permits, or the throttle would count them as unanswered calls. */
   private void endPoll() {
     release(permits);
     pause.end();

@@ -30,8 +30,8 @@ final class TakenKey implements TransactionSynchronization {
   }
 
   /**
-   * Starts to track a message in the current transaction. Its key is assumed to be new until the
-   * insert into the inbox shows whether it is a duplicate.
+   * Tracks a message until its transaction ends. The message counts as new unless the inbox turns
+   * out to contain its key already.
    */
   static TakenKey register(Delivery delivery) {
     TakenKey key = new TakenKey(delivery);

@@ -78,7 +78,7 @@ class Traces implements RoutePolicyFactory, InterceptStrategy {
         .setAttribute("messaging.destination.subscription.name", subscription)
         .setAttribute("messaging.message.id", delivery.message.getMessageId())
         .setAttribute("twinbox.outbox_id", attributes.get("outbox_id"))
-        // "duplicate" is the span's default. Running the handler, or failing, overwrites it.
+        // Assume that the message is a duplicate, until the handler runs or an error occurs.
         .setAttribute(OUTCOME, "duplicate")
         .startSpan();
   }

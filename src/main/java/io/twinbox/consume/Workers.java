@@ -45,8 +45,8 @@ class Workers implements DisposableBean {
     this.deadLetters = deadLetters;
     this.log = log;
     count = calls.hasRoute() ? MAX_CONCURRENT_CALLS : lockWaits.maxTransactions();
-    // If the consumer calls an external service, give no ordering key priority. One key's messages
-    // could otherwise use up all the calls that a slow service allows.
+    // If the consumer calls an external service, all ordering keys take equal turns. A key with
+    // priority could use up the service's whole rate limit.
     scheduler =
         new MessageScheduler(
             calls.throttle(),
@@ -121,8 +121,8 @@ class Workers implements DisposableBean {
       // exchange.
       deadLetters.store(delivery, null, e);
     } finally {
-      // Without an external service, permits only make stored and new messages take turns. Do not
-      // release such a permit, because the turn would then not count.
+      // A consumer without external calls never uses its permits. Do not give them back, because
+      // stored messages and new ones would then stop taking turns.
       if (calls.hasRoute()) {
         delivery.permit.release();
       }

@@ -7,10 +7,7 @@ import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 import org.springframework.jdbc.core.ResultSetExtractor;
 
-/**
- * The first query of a transaction, sent in one statement with BEGIN. PostgreSQL would respond to
- * the JDBC driver's own BEGIN with a separate packet, which costs CPU time on both sides.
- */
+/** Sends a transaction's first query together with BEGIN, to save a packet and CPU time. */
 public final class FirstQuery {
 
   private final String alone;
@@ -21,7 +18,7 @@ public final class FirstQuery {
     withBegin = "BEGIN;" + sql;
   }
 
-  /** Runs the query in the connection's transaction, which may have begun already. */
+  /** Runs the query, and begins a transaction if the connection is not in one yet. */
   public <T> T run(Connection transaction, ResultSetExtractor<T> reader, String... values)
       throws SQLException {
     BaseConnection driver = transaction.unwrap(BaseConnection.class);
@@ -40,8 +37,7 @@ public final class FirstQuery {
   }
 
   private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
-    // The query has its own BEGIN, so turn on auto-commit to keep the driver from sending another.
-    // Turning auto-commit off again does not end the transaction.
+    // Turn auto-commit on temporarily, so that the driver sends no BEGIN. The query has its own.
     driver.setAutoCommit(true);
     try {
       query.execute();

@@ -15,11 +15,10 @@ public final class Hold {
   private record Row(String why, Instant doubtUntil) {}
 
   /**
-   * A snapshot of whether work is suspended (on hold) after a database restore.
+   * Whether work is suspended (on hold) after a database restore, as of the last refresh.
    *
-   * @param holdsFound how often a new connection had found the database on hold, as counted by
-   *     {@link RestoreCheck}
-   * @param holdsRead how often {@link Hold#refresh} had seen the database go on hold
+   * @param holdsFound how many times {@link RestoreCheck} has detected a hold
+   * @param holdsRead how many times {@link Hold#refresh} has detected a new hold
    */
   private record State(boolean isHeld, Instant doubtUntil, int holdsFound, int holdsRead) {}
 
@@ -48,12 +47,10 @@ public final class Hold {
   }
 
   /**
-   * Checks for a restore, writes this process's heartbeat, and then reads whether the database is
-   * on hold. The order matters: if a process writes a heartbeat after a hold has begun, it is sure
-   * to notice that hold.
+   * Writes this process's heartbeat, and checks whether a restore has put the database on hold. The
+   * hold is read last, so that a process cannot miss a hold that began before its heartbeat.
    *
-   * @param report writes the heartbeat. It receives the heartbeat's sequence number, or null if
-   *     this process ignores holds
+   * @param report writes the heartbeat with the given sequence number (null if holds are ignored)
    */
   void refresh(UUID process, Consumer<Long> report) {
     State before = state;
@@ -112,8 +109,8 @@ public final class Hold {
   }
 
   /**
-   * Returns the time before which events are in doubt, meaning that a database restore may have
-   * erased the record of their calls or follow-up events. Returns null if no events are in doubt.
+   * Returns when the last database restore ended, or null if no restore affects this consumer.
+   * Older events may already have been handled, even if the database has no record of it.
    */
   public Instant doubtUntil() {
     return state.doubtUntil;

@@ -98,9 +98,8 @@ public final class JoinedDataSource extends TransactionAwareDataSourceProxy {
   }
 
   /**
-   * A read-only connection for use outside a handler. In a user's YAML test, all code shares one
-   * connection, so a full rollback would erase the test's data. This class therefore rolls back
-   * only to its own savepoint.
+   * A read-only connection for use outside a handler. It rolls back only to its own savepoint,
+   * because in {@code twinbox test} a full rollback would erase the test's data.
    */
   private final class Reading extends Shared {
 

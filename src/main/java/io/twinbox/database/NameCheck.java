@@ -19,7 +19,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Refuses to start after a rename, such as a topic's, that would make old events look new. */
+/** Stops the startup if renaming a topic, source or consumer would process old events again. */
 @Component
 @ConditionalOnRouteSet({"consume", "produce"})
 public class NameCheck {
@@ -30,7 +30,7 @@ public class NameCheck {
 
   private record Name(String setting, String usedBy, String value) {}
 
-  /** An existing topic with the same query or source, which may be this topic's former name. */
+  /** A topic that the database knows, and that may be the current topic before a rename. */
   private record SimilarTopic(String name, boolean hasKnownTables) {}
 
   NameCheck(
@@ -101,8 +101,8 @@ public class NameCheck {
         .query(
             (row, n) -> {
               Name name = new Name(row.getString(1), row.getString(2), row.getString(3));
-              // If the topic seems to have been renamed, do not suggest the command accept-name
-              // here. That command works only after `produce` has tried to start with this query.
+              // For a renamed topic, tell the user to start `produce` first. The command
+              // `accept-name` cannot approve the new name until `produce` has seen it.
               return name.setting.equals(QUERY)
                   ? new Finding(
                       NEW_TOPIC.formatted(name.value, row.getString(4)),
@@ -128,7 +128,7 @@ public class NameCheck {
         .substring(0, 16);
   }
 
-  /** Lists the steps for both a new and a renamed topic, as only the operator knows which it is. */
+  /** Twinbox cannot tell whether the topic is new or renamed, so the error explains both cases. */
   private static Finding newTopic(JdbcClient jdbc, Name name, List<SimilarTopic> similar) {
     String[] topics = similar.stream().map(SimilarTopic::name).toArray(String[]::new);
     String known = String.join(" or ", topics);

@@ -30,7 +30,7 @@ public final class OwnSessions extends DriverManagerDataSource {
       "PgBouncer or another pooler gives each transaction another database session, and Twinbox"
           + " needs its own";
 
-  /** Repeat the check for shared sessions, as a pooler's other clients can hide the sharing. */
+  /** How often to test whether a pooler shares our session. One test can miss it under load. */
   private static final int LOOKS = 3;
 
   private final Consumer<Pooling> listener;
@@ -59,10 +59,9 @@ public final class OwnSessions extends DriverManagerDataSource {
   }
 
   /**
-   * Gives the connection's prepared statements unique names, for which the driver has no setting.
-   * By default, every connection uses S_1, S_2 and so on. If a pooler switched to transaction mode,
-   * a COMMIT could then run another client's statement and report success. A unique name fails
-   * instead.
+   * Gives prepared statements names that are unique across connections. Behind a pooler in
+   * transaction mode, the default names (S_1, S_2) could silently run another client's statement.
+   * This sets a private field, because the driver has no such setting.
    */
   private static void useUniqueStatementNames(Connection connection) throws SQLException {
     new DirectFieldAccessor(connection.unwrap(BaseConnection.class).getQueryExecutor())
@@ -102,8 +101,7 @@ public final class OwnSessions extends DriverManagerDataSource {
       }
       return false;
     } catch (SQLException e) {
-      // A failure of the second connection proves nothing: the pooler may just have no free
-      // session. So check only whether the first connection has moved to another session.
+      // The pooler may just have no session for a second connection, so test only the first one.
       return session(connection) != session;
     }
   }

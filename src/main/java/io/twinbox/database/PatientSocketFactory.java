@@ -40,7 +40,7 @@ public final class PatientSocketFactory extends SocketFactory {
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 5,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
-  /** Records, for each server address, whether the server has ever responded to a probe. */
+  /** Whether each PostgreSQL server has ever responded to a liveness probe. */
   private static final Map<SocketAddress, CompletableFuture<Boolean>> ANSWERED =
       new ConcurrentHashMap<>();
 

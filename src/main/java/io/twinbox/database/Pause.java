@@ -54,18 +54,16 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private boolean isStopping;
 
   /**
-   * Keeps work blocked between two reads: the one that finds the database no longer on hold after a
-   * restore, and the one that looks for an operator's pause. Otherwise, work could start despite a
-   * pause that began just as the hold ended.
+   * After a hold ends, keeps work blocked until this process has checked for an operator's pause.
+   * Otherwise it could miss a pause that has just begun.
    */
   private volatile boolean wasHeld;
 
-  /** Creates a Pause that stops work only when an operator asks, and not after a restore. */
+  /** Creates an instance that obeys an operator's pause, but ignores database restores. */
   public Pause(JdbcClient jdbc, String part, String name, LongSupplier clock) {
     this(jdbc, part, name, Hold.ignored(jdbc), clock);
   }
 
-  /** Tracks whether a topic's or consumer's route set is paused. The clock is in nanoseconds. */
   Pause(JdbcClient jdbc, String part, String name, Hold hold, LongSupplier clock) {
     this.hold = hold;
     this.jdbc = jdbc;

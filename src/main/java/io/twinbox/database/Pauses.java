@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Defines a {@link Pause} bean for each of the route sets consume, dispatch and produce. */
+/** Defines the beans with which consuming, dispatching and producing can each be paused. */
 @Configuration(proxyBeanMethods = false)
 class Pauses {
 

@@ -59,10 +59,7 @@ public class RestoreCheck {
     heartbeat = new Heartbeat(process, beat, System.nanoTime());
   }
 
-  /**
-   * Forgets this process's latest commits, which are kept to detect a database restore. They are no
-   * longer needed once the database is on hold.
-   */
+  /** Stops checking for the loss of earlier writes. Called once a restore has been detected. */
   void forget() {
     heartbeat = null;
     event = null;
@@ -78,8 +75,8 @@ public class RestoreCheck {
     Heartbeat last = heartbeat;
     try {
       String current = jdbc.sql(IDENTIFY).query(String.class).single();
-      // Look for lost commits only after a server restart or a restore. At other times, an inbox
-      // key may be missing because an operator has deleted it on purpose.
+      // Check that our latest writes still exist, but only after a database restart or restore.
+      // Otherwise, a row that an operator has deleted would be mistaken for data loss.
       if (last != null && !current.equals(database) && isHeld(jdbc, last)) {
         holdsFound.incrementAndGet();
         forget();

@@ -33,7 +33,7 @@ public final class Ticks {
     this.key = Map.of("job", job, "name", name, "source", source, "schedule", schedule.toString());
   }
 
-  /** Records when the job is due. Returns the database's time if it is due now, or else null. */
+  /** Saves the job's due time. Returns the database's current time if the job is due, else null. */
   public Instant report() {
     Row row = statement("report").query(Row.class).single();
     if (schedule.isOnDemand()) {
@@ -41,8 +41,8 @@ public final class Ticks {
     }
     Instant due = row.ranAt == null ? row.dueAt : schedule.next(row.ranAt);
     if (due == null) {
-      // A job that has never run waits for its first scheduled time, so that a monthly job does not
-      // run on the day of its deployment. With the default schedule, the job is due at once.
+      // With a user-defined schedule, a new job waits for its first scheduled time, so that a
+      // monthly job does not run on the day of its deployment.
       due = schedule.isDefault() ? row.now : schedule.next(row.now);
     }
     if (!due.equals(row.dueAt)) {

@@ -9,8 +9,8 @@ import org.apache.camel.Exchange;
 import org.springframework.stereotype.Component;
 
 /**
- * Decides how many outbox events to claim (lock) at once: fewer if recent events were large. Reads
- * are limited in bytes, so a larger claim would lock events that other threads could publish.
+ * Decides how many outbox events a thread locks at once. It takes fewer if events are large, so
+ * that it does not lock more than it can read in one batch.
  */
 @ConditionalOnRouteSet("dispatch")
 @Component("claimSize")
@@ -18,7 +18,7 @@ public class ClaimSize {
 
   private static final int MAX_EVENTS = 2_000;
 
-  /** Below the byte limit of read-events.sql, to leave room for larger than average events. */
+  /** The target size of a batch. It is below the limit in read-events.sql, as event sizes vary. */
   private static final long TARGET_BYTES = 8_000_000;
 
   private final Map<String, Integer> byRoute = new ConcurrentHashMap<>();

@@ -15,7 +15,7 @@ final class PollSchedule {
   private static final long MIN_WAIT = 10;
   private static final long MAX_WAIT_AFTER_SLOW_CLAIM = 2_000;
 
-  /** Milliseconds of network latency to ignore when judging if polling a busy outbox is slow. */
+  /** Milliseconds of a poll that count as network latency, and not as load on the database. */
   private static final long NETWORK_ALLOWANCE = 10;
 
   private final long interval;

@@ -29,7 +29,7 @@ final class ExpressionErrors {
   static Optional<String> describe(Throwable exception) {
     Throwable root = Throwables.getRootCause(exception);
     String text = null;
-    // The innermost cause is the most specific, so the last match wins.
+    // Keep looping after a match, because a deeper cause gives a more specific description.
     for (Throwable cause : Throwables.getCausalChain(exception)) {
       if (cause instanceof MethodNotFoundException e) {
         text = "A %s has no method `%s`%s".formatted(type(e.getBean()), e.getMethodName(), REMEDY);

@@ -13,7 +13,7 @@ public final class RetryException extends RuntimeException {
     AT_ONCE(1),
     /** Retry within 6 seconds. */
     SOON(3),
-    /** Retry within 24 seconds. */
+    /** Retry with a backoff that grows to at most 24 seconds. */
     SHORT_BACKOFF(4),
     BACKOFF(Integer.MAX_VALUE),
     COUNTED(Integer.MAX_VALUE),

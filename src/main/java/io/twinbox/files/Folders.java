@@ -50,8 +50,8 @@ public final class Folders {
   }
 
   /**
-   * Collects topic and consumer folders recursively. Symlinks are only added to {@code links} for
-   * later, so that a folder that is reachable both ways is listed under its real path.
+   * Collects topic and consumer folders recursively. Symlinks are queued in {@code links} and
+   * followed last, so that a folder is listed under its real path where possible.
    */
   private static void collect(Path dir, Set<Path> seen, List<Path> folders, Queue<Path> links) {
     if (!seen.add(real(dir))) {

@@ -25,8 +25,8 @@ import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.PreparedStatementCreator;
 
 /**
- * Extends Camel's SQL component so that an UPDATE fails if it changes no row. Row counts come from
- * the JDBC driver, because Camel's headers sum up a batch, and count a returned NULL as no row.
+ * Extends Camel's SQL component so that an UPDATE fails if it changes no row. It asks the JDBC
+ * driver for row counts, because Camel's counts are misleading for batches and for NULL results.
  */
 @Component("sql")
 final class CheckedUpdates extends SqlComponent {
@@ -52,8 +52,8 @@ final class CheckedUpdates extends SqlComponent {
   }
 
   /**
-   * Makes the step fail if its UPDATE changes no row. Before edition 0.9, only adds a note for the
-   * {@code check} command. The step's SQL must already be loaded into the endpoint.
+   * Makes the step fail if its UPDATE changes no row. If twinbox.edition is below 0.9, {@code
+   * twinbox check} only prints a note instead. The endpoint must have loaded its SQL already.
    */
   void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
     List<Boolean> isUpdate =
@@ -87,7 +87,7 @@ final class CheckedUpdates extends SqlComponent {
                 statement -> {
                   T result =
                       camel.doInPreparedStatement(isUpdate.get(0) ? watched(statement) : statement);
-                  // Camel reads only the first statement's result, so check the remaining results.
+                  // The SQL may have several statements, and Camel reads only the first result.
                   for (boolean needsRow : isUpdate.subList(1, isUpdate.size())) {
                     statement.getMoreResults();
                     failIf(needsRow && hasNoRow(statement));

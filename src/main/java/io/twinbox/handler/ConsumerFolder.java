@@ -59,7 +59,7 @@ public final class ConsumerFolder {
     this.camel = camel;
     this.dir = dir;
     NumericSimpleLanguage.requireActive(camel);
-    // Parse the main route files last, so that other files cannot override their beans.
+    // Parse handle.camel.yaml and call.camel.yaml last, so no other file can override their beans.
     further = new FurtherFiles(camel, dir);
     for (RouteFile kind : RouteFile.values()) {
       Path file = dir.resolve(kind.fileName);
@@ -163,7 +163,7 @@ public final class ConsumerFolder {
     }
   }
 
-  /** Sets dummy values for unset passwords in the call's URIs, which check and test do not need. */
+  /** Fills in missing passwords with dummies, so that the call route can be checked and tested. */
   public void standInForSecrets() {
     callRoutes().stream()
         .flatMap(file -> SECRET.matcher(file.text()).results())
@@ -201,8 +201,7 @@ public final class ConsumerFolder {
             Finding.at(route.getInput(), problem.formatted(route.getId()), "Choose another id."));
       }
     }
-    // Mistakes in route files other than the handler's and the call's are normally just warnings.
-    // If loading fails anyway, list them with the errors, because they may explain a missing route.
+    // If loading fails, report the other route files' warnings too, as they may show the cause.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
     warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
@@ -220,9 +219,8 @@ public final class ConsumerFolder {
   }
 
   /**
-   * Returns whether a route might read its own id. Such a route could build an idempotency key from
-   * the id that Camel generates, such as route1. Those keys must never change, so Twinbox then
-   * leaves the route ids alone.
+   * Returns whether a route might read its own id. If so, Twinbox must not rename the routes,
+   * because an idempotency key built from the id would change.
    */
   private boolean mayReadRouteId() {
     return (Folders.hasCall(dir) && !Folders.jars(dir).isEmpty())

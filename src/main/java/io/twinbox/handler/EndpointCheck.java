@@ -135,7 +135,6 @@ record EndpointCheck(
     }
   }
 
-  /** Rejects a call's `sql` step if {@link LookupStep} would ignore an option or cannot run it. */
   private void checkLookup(ProcessorDefinition<?> step, SqlEndpoint sql) {
     if (!(step instanceof ToDefinition to)
         || to.getVariableSend() != null
@@ -184,8 +183,8 @@ record EndpointCheck(
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     }
     sql.setPrepareStatementStrategy(new SqlParameterBinder('#'));
-    // The 1 is a dummy, because SqlParameterBinder counts the parameters itself. With the default
-    // of 0, Camel would ask PostgreSQL for the number of parameters for every message.
+    // Set a dummy parameter count, or Camel would ask PostgreSQL for it on every message.
+    // SqlParameterBinder counts the parameters itself.
     sql.setParametersCount(1);
   }
 

@@ -36,7 +36,7 @@ record JoinedBeans(BeanRepository beans, JoinedDataSource database) implements B
   @Override
   public <T> Map<String, T> findByTypeWithName(Class<T> type) {
     Map<String, T> found = new LinkedHashMap<>();
-    // Unlike put(), compute() adds no map entry for a null value.
+    // Use compute() rather than put(), to leave out beans for which joined() returns null.
     beans
         .findByTypeWithName(type)
         .forEach((name, bean) -> found.compute(name, (n, b) -> joined(bean, type)));

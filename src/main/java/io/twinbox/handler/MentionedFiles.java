@@ -41,7 +41,7 @@ final class MentionedFiles {
     try {
       return Stream.of(Path.of(UriPath.unescape(camel.resolvePropertyPlaceholders(path))));
     } catch (IllegalArgumentException e) {
-      // Skip a path that is invalid or uses an undefined setting. HandlerGuard reports the latter.
+      // Skip an unusable path. If a setting in it is undefined, HandlerGuard reports that.
       return Stream.empty();
     }
   }

@@ -72,8 +72,8 @@ record ParsedFile(
   }
 
   /**
-   * Configures a file's routes. Camel would apply the file's errorHandler and routeConfiguration to
-   * all files, so confine both to this file's routes, where HandlerGuard rejects them.
+   * Configures a file's routes, and keeps Camel from applying the file's error handling to other
+   * files. HandlerGuard then reports the forbidden error handling in the right file.
    */
   private static void prepare(CamelContext camel, RouteBuilder builder) throws Exception {
     ExtendedCamelContext context = camel.getCamelContextExtension();

@@ -10,7 +10,7 @@ import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.ToDefinition;
 
-/** Gives a consumer's routes ids based on their `from` URIs, and SQL steps their files' names. */
+/** Assigns readable ids. A route is named after its `from` URI, and an SQL step after its file. */
 final class ReadableIds {
 
   private final Set<String> taken = new HashSet<>();
@@ -22,8 +22,8 @@ final class ReadableIds {
     routes.forEach(ids::reserve);
     routes.forEach(route -> ids.reserve(route.getInput()));
     if (nameRoutes) {
-      // Name each route after its `from` URI. Keep the `direct` prefix, except for `handle` and
-      // `call`, so that a user's route cannot get the id of a built-in route.
+      // Name each route after its `from` URI. The name includes "direct", so that it cannot clash
+      // with a built-in route's id. The routes `handle` and `call` need no such prefix.
       routes.forEach(
           route ->
               ids.name(

@@ -18,9 +18,8 @@ import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
 /**
- * Prevents special characters in {@link Secrets} from being parsed as part of a step. A password in
- * an HTTP URI is replaced with a reference to its setting. Any other secret is rejected if it has a
- * character that is special where the secret is used.
+ * Keeps Camel from parsing special characters in {@link Secrets} as route syntax. Passwords in HTTP
+ * URIs are passed by reference. Other secrets are rejected if they would be misread.
  */
 record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
 
@@ -31,9 +30,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
   private static final List<Place> IN_SIMPLE = List.of(Place.SIMPLE, Place.FUNCTION, Place.QUOTES);
 
   /**
-   * A kind of place where a step can use a secret, such as a URI option or a JSON string. The first
-   * pattern recognises the place by the text before the secret. The second matches the characters
-   * that have a special meaning there.
+   * A place where a secret can appear, such as a URI option or a JSON string. {@code before}
+   * matches the text leading up to the secret, and {@code syntax} the special characters there.
    */
   private enum Place {
     URI(".*", "\\{\\{|}}|@@\\["),
@@ -56,8 +54,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
 
     /**
-     * Returns whether the value is safely percent-encoded. Camel decodes a URI option twice, so an
-     * encoded ampersand or plus sign is not safe in an option.
+     * Returns whether the value is already percent-encoded. In a URI option, %26 and %2B do not
+     * count as encoded, because Camel decodes options twice.
      */
     boolean isEncoded(String value) {
       return Secrets.ENCODED.matcher(value).matches()
@@ -65,8 +63,8 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
 
     boolean changes(String textBefore, Value value) {
-      // A setting that is not secret may contain special characters on purpose, such as the ? in a
-      // URL. So such settings are checked only for the enum values URI and RAW.
+      // Check ordinary settings less strictly than secrets, because they may contain special
+      // characters on purpose, such as the ? in a URL.
       return (value.isSecret() || this == URI || this == RAW)
           && Pattern.compile(syntax).matcher(value.text()).find()
           && !isEncoded(value.text())
@@ -74,7 +72,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
     }
   }
 
-  /** Protects the secrets in the step's URI. Must run before the URI's placeholders are filled. */
+  /** Guards special characters in the URI's secrets. Call before placeholders are resolved. */
   void protectUri() {
     if (step instanceof ToDefinition to && to.getUri() != null) {
       to.setUri(protect(to.getUri()));
@@ -134,12 +132,10 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
   }
 
   /**
-   * Throws if a secret would be corrupted where the text inserts it, such as a secret with a quote
-   * inside a JSON string.
+   * Throws if a secret's special characters would be misread, such as a quote in a JSON string.
    *
-   * @param inStep the syntax rules that affect only secrets written as {{name}}, which Camel fills
-   *     in before it parses the step
-   * @param inRequest the syntax rules that affect all secrets
+   * @param inStep the syntax of the Camel step, which matters only for secrets written as {{name}}
+   * @param inRequest the syntax of the request, which matters for all secrets
    */
   private void check(String text, List<Place> inStep, List<Place> inRequest) {
     for (Matcher use = Secrets.USE.matcher(text); use.find(); ) {

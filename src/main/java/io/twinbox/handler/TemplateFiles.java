@@ -56,7 +56,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
 
   private void noteArithmetic(String text) {
     Matcher use = ARITHMETIC.matcher(text);
-    // Do not warn about a lone `${header.n}++`, the usual way to increment a header or variable.
+    // Do not warn if the whole text is like `${header.n}++`, because that increment is intended.
     if (use.find() && (use.group().contains("body") || !use.group().equals(text))) {
       String problem = "Camel treats `%s` as arithmetic, and changes the number by 1";
       String remedy = "To print the two signs, write ${val(%s)}.";
@@ -85,7 +85,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
       endpoint.setCacheScript(true);
       endpoint.setExpression(
           new LanguageExpression(language.group(1), script) {
-            /** Parses the script only as an expression, not also as a condition as Camel would. */
+            /** Skips Camel's default of also parsing the text as a predicate. */
             @Override
             public void init(CamelContext context) {
               setExpressionValue(createExpression(context));
@@ -95,7 +95,7 @@ record TemplateFiles(CamelContext camel, ProcessorDefinition<?> step, List<Findi
     }
   }
 
-  /** Loads a log or error message that refers to a file, and trims it, as Camel would not. */
+  /** Returns the text of a log or error message. Trims text from a file, as Camel does not. */
   private String message(String written) throws IOException {
     String text = text(written, "simple");
     return Objects.equals(text, written) ? written : text.trim();

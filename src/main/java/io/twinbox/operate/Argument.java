@@ -13,14 +13,13 @@ public final class Argument {
 
   private Argument() {}
 
-  /** Trims a value, which may be null. The argument `ids` becomes a comma-separated list. */
+  /** Trims an argument, which may be null. Rewrites a pasted list of ids to use commas. */
   public static String clean(String name, String value) {
     if (value == null) {
       return null;
     }
     List<String> ids = SEPARATOR.splitAsStream(value).filter(part -> !part.isEmpty()).toList();
-    // Change the separators to commas only if every item looks like a Twinbox id. A user-defined
-    // operation may have its own kind of ids, in which a separator character is part of the id.
+    // Split only lists of Twinbox's own ids. Other ids may contain a separator character.
     return name.equals("ids")
             && !ids.isEmpty()
             && ids.stream().allMatch(id -> ID.matcher(id).matches())

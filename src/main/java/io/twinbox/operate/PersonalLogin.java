@@ -109,7 +109,7 @@ final class PersonalLogin implements WebServerFactoryCustomizer<TomcatServletWeb
                 .permitAll()
                 .requestMatchers(GET, METRICS_AND_HEALTH)
                 .authenticated()
-                // Viewers may reach Jolokia, because Viewer.Restricted blocks their writes.
+                // Read-only users may use the JMX API, as Viewer.Restricted blocks writes.
                 .requestMatchers(GET, "/actuator/hawtio/**")
                 .hasAnyAuthority(People.VIEWER, People.OPERATOR)
                 .requestMatchers(POST, "/actuator/jolokia/**", "/actuator/hawtio/jolokia/**")

@@ -26,7 +26,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     return GROUP.matcher(ids).results().map(MatchResult::group).collect(Collectors.joining(","));
   }
 
-  /** Finds what the current repair skipped. {@code asked} is an SQL array of ids, or null. */
+  /** Finds what a repair skipped. {@code asked} is an SQL array of the requested ids, or null. */
   static RepairNotes read(
       NamedParameterJdbcTemplate jdbc,
       MapSqlParameterSource parameters,
@@ -115,8 +115,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
         lines.add("Skipped %s: %s.".formatted(id, why));
         continue;
       }
-      // When searching the outbox, add the prefix "event:", so that the id cannot be mistaken for
-      // the id of a message in the inbox.
+      // The prefix "event:" keeps an event's id from being mistaken for a stored message's id.
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
       lines.addAll(
           jdbc.query(

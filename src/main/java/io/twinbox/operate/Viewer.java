@@ -38,7 +38,7 @@ final class Viewer {
                 .anyMatch(field -> field.name().equals("reason") && field.required()));
   }
 
-  /** Runs an operation. For a viewer, a read-only transaction also blocks undeclared writes. */
+  /** Runs an operation. Read-only users get a read-only transaction, in case the SQL writes. */
   static <T> T guard(SqlFile operation, DataSource dataSource, Supplier<T> run) {
     if (!isCurrentUser()) {
       return run.get();
@@ -57,8 +57,7 @@ final class Viewer {
             return run.get();
           });
     } catch (RuntimeException e) {
-      // After a write in a read-only transaction, the pool closes the connection, so the rollback
-      // fails too. Look at the write's error rather than the rollback's.
+      // Look at the original error, because a forbidden write also makes the rollback fail.
       Throwable first = e instanceof TransactionSystemException t ? t.getOriginalException() : e;
       throw SqlState.isReadOnly(first) ? refusal() : e;
     }

@@ -72,8 +72,8 @@ public class EventLimit {
   }
 
   /**
-   * Fails a backfill that would exceed --max-events. Backfills ignore the one-time approvals of
-   * {@code produce-allow}, because a scheduled run could use up such an approval first.
+   * Fails a backfill that would exceed {@code --max-events}. The command {@code produce-allow} does
+   * not apply here: it raises the limit for only one run, which might not be the backfill.
    */
   private void checkBackfill(Pages pages, String program) {
     String from = settings.getProperty("twinbox.produce.from");

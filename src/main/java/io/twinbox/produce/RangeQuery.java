@@ -41,8 +41,9 @@ public final class RangeQuery {
   /**
    * Runs the query, and returns the pages of its result.
    *
-   * @param range has the keys since, until, max_bytes_billed and, except in a backfill, watermark
-   * @param cost receives each new estimate of the bytes billed, or null if BigQuery hides them
+   * @param range the time range to read (since, until), the cost limit (max_bytes_billed) and,
+   *     except in a backfill, the watermark
+   * @param cost is called with the estimated bytes billed, or with null if they are unknown
    */
   public Pages run(
       Map<?, ?> range, Consumer<Long> cost, Consumer<String> progress, Consumer<String> warnings)
@@ -80,7 +81,7 @@ public final class RangeQuery {
     return ((Timestamp) timestamp).toInstant();
   }
 
-  /** Enforces the cost limit. {@code bytes} is null if BigQuery hides it (row-level security). */
+  /** Enforces the cost limit. {@code bytes} is null if BigQuery gives no estimate. */
   private void assertAffordable(Long bytes, long maxBytesBilled) {
     if ((bytes == null ? MIN_BYTES_BILLED : bytes) > maxBytesBilled) {
       throw new IllegalStateException(

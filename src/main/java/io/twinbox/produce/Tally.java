@@ -27,8 +27,8 @@ public final class Tally implements AutoCloseable {
   private int pages;
 
   /**
-   * Creates a temporary table for the query's rows. It stores the given payload fields and, if
-   * {@code keepsContent} is true, the complete events.
+   * Creates a temporary table for counting a query's events. It keeps only the given {@code fields}
+   * of each payload, unless {@code keepsContent} is true.
    */
   public Tally(
       Connection connection, Environment settings, List<String> fields, boolean keepsContent) {
@@ -79,7 +79,7 @@ public final class Tally implements AutoCloseable {
         .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /** Returns the number of rows in each state. The first entry counts the new events. */
+  /** Counts the query's rows by state, such as new or rejected. The state "new" comes first. */
   public List<Count> count() {
     return jdbc.query(statement("count"), new DataClassRowMapper<>(Count.class));
   }

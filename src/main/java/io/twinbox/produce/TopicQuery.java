@@ -182,7 +182,7 @@ public final class TopicQuery {
     return dryRun(runner, query, error -> error);
   }
 
-  /** Dry-runs an edited query. {@code relocate} maps error positions to the unedited query. */
+  /** Dry-runs a rewritten query. {@code relocate} makes errors point to the original's lines. */
   public QueryJob dryRun(
       QueryRunner runner, QueryJobConfiguration.Builder query, UnaryOperator<String> relocate) {
     QueryJob job = runner.dryRun(file, query, error -> source.relocate(relocate.apply(error)));

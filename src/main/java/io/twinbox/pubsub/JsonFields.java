@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public record JsonFields(List<String> fields) {
 
-  /** The string length limit affects only extracted fields, as the parser skips other strings. */
+  /** Limits the length of the requested fields. Other strings in the JSON can have any length. */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(100_000).build())
@@ -40,7 +40,7 @@ public record JsonFields(List<String> fields) {
     }
   }
 
-  /** Collects the wanted fields in the next JSON value. A duplicate field counts as empty. */
+  /** Collects the wanted fields from the next JSON value. A repeated field is set to "". */
   private void read(JsonParser json, String path, Map<String, String> values) throws IOException {
     JsonToken token = json.nextToken();
     if (fields.contains(path)) {

@@ -23,7 +23,7 @@ final class UnansweredPings implements ClientInterceptor {
       public void sendMessage(Q request) {
         super.sendMessage(request);
         if (StreamingPullRequest.getDefaultInstance().equals(request)) {
-          // Make the ping appear to fail, so that the client does not wait for a response to it.
+          // Throw, so that the Pub/Sub client does not wait for a response to its keep-alive ping.
           throw new UnsupportedOperationException("An emulator may not respond to this ping");
         }
       }

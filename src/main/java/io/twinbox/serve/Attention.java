@@ -47,7 +47,7 @@ final class Attention implements HealthIndicator {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.attention");
   private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
-  /** How long sampling may fail before health is DOWN, so that a short failover alerts nobody. */
+  /** How old the cached status may get before health is DOWN. Allows for a short failover. */
   private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(5);
 
   private static final DateTimeFormatter POSTGRES_TIME =
@@ -76,11 +76,11 @@ final class Attention implements HealthIndicator {
             .rows()) {
       StateName.of(overview).forEach(name -> name.applyTo(row));
       String state = String.valueOf(row.get("state"));
-      // A nightly `reconcile` job that found no data to compare raises no alarm. After two such
-      // nights, its state becomes "overdue", which does.
+      // It is not a problem yet if `reconcile` had nothing to compare. If that lasts for two
+      // nights, it is reported as "overdue".
       if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
-        // The column "since" usually says when the problem began. For the jobs `produce` and
-        // `reconcile`, it is the time of their last run instead.
+        // Ignore the column "since" for the jobs `produce` and `reconcile`, unless they are paused.
+        // It holds the time of their last run, and not when the problem began.
         boolean hasStart =
             state.equals("paused")
                 || String.valueOf(row.get("step")).matches("outbox|Pub/Sub|inbox");

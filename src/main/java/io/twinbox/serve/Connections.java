@@ -25,8 +25,8 @@ final class Connections {
   private Connections() {}
 
   /**
-   * Returns the pool size for each folder. Every pool gets its minimum, and spare connections go to
-   * consumers first, up to the configured size that {@code wanted} returns.
+   * Divides the database connections among the folders. Each gets at least its minimum, and may
+   * grow to its {@code wanted} size. Consumers get spare connections first.
    */
   static Map<Folder, Integer> divide(
       int limit, Map<Folder, List<String>> routes, ToIntFunction<Folder> wanted) {

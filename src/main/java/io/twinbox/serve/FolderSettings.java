@@ -63,9 +63,8 @@ final class FolderSettings {
           "twinbox.produce.max-events");
 
   /**
-   * Settings that must be equal for all topics and consumers in a process. The login settings must
-   * be, because there is only one console. The database must be, because nothing would publish the
-   * events that a handler emitted in a second database.
+   * Settings that all topics and consumers in a process must share. There is only one console to
+   * log in to, and events are published from only one database.
    */
   private static final List<String> ALWAYS_SHARED =
       List.of(
@@ -79,8 +78,8 @@ final class FolderSettings {
   private final Map<String, String> options;
 
   /**
-   * Takes all folders, even those excluded with --without. Otherwise the folder "orders" could get
-   * ORDERS_MAIL_URL, which is meant for the excluded folder "orders/mail".
+   * Needs all folders, even excluded ones, to tell which folder an environment variable belongs to.
+   * For example, ORDERS_MAIL_URL belongs to "orders/mail" if that exists, and not to "orders".
    */
   FolderSettings(List<Folder> folders, Map<String, String> variables, Map<String, String> options) {
     this.folders = folders;
@@ -88,7 +87,7 @@ final class FolderSettings {
     this.options = options;
   }
 
-  /** Returns the folders whose prefix is the longest match for an environment variable's name. */
+  /** Returns the folders that a variable such as MAIL_URL is for. The longest prefix wins. */
   List<Folder> owners(String variable) {
     String prefix =
         folders.stream()
@@ -111,7 +110,7 @@ final class FolderSettings {
     return environment;
   }
 
-  /** Returns a folder's variables and options. Spring Boot adds its properties files later. */
+  /** Returns a folder's settings from environment variables and the command line only. */
   ConfigurableEnvironment withoutFiles(Folder folder) {
     Map<String, Object> own = new HashMap<>();
     variables.forEach(

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Decides which route sets (produce, dispatch, consume, maintain) each project folder runs. */
 public final class RouteSets {
 
-  /** The name of the nightly reconcile job, which --without can exclude like a route set. */
+  /** The name with which {@code serve --without} turns off the nightly reconcile job. */
   public static final String RECONCILE = "reconcile";
 
   private static final Pattern LEFT_OUT =
@@ -54,10 +54,9 @@ public final class RouteSets {
   }
 
   /**
-   * Returns the route sets that each folder runs, minus those excluded with --without. No other
-   * folder takes over an excluded route set.
+   * Returns the route sets that each folder runs, minus those excluded with --without.
    *
-   * @param leftOut the exclusions: a route set, a folder with its subfolders, or FOLDER:ROUTE_SET
+   * @param leftOut the values of --without, each a route set, a folder, or FOLDER:ROUTE_SET
    */
   static Map<Folder, List<String>> without(List<String> leftOut, Path root, List<Folder> project) {
     Map<Folder, List<String>> routes = new LinkedHashMap<>();

@@ -36,8 +36,8 @@ final class SharedSecrets {
   }
 
   /**
-   * Reports secrets that consumers would share. {@code folders} must include the consumers excluded
-   * with --without, because a global API key may have been meant for one of them.
+   * Reports secrets that several consumers would read. Pass all of the project's folders, because a
+   * secret may belong to a consumer that this process does not run.
    */
   static Set<Finding> find(List<Folder> folders, FolderSettings settings) {
     SharedSecrets secrets = new SharedSecrets(settings);
@@ -61,9 +61,9 @@ final class SharedSecrets {
   }
 
   /**
-   * Returns a setting's raw value, and reports it if another consumer reads the same variable or
-   * file. Returns "" for a variable set for this consumer alone, so that its placeholders are not
-   * checked: they may refer to a shared secret on purpose.
+   * Reports a setting that this consumer reads from the same variable or file as another consumer.
+   * Returns the raw value, so that its placeholders can be checked too. Returns "" for a consumer's
+   * own variable, which may refer to a shared secret on purpose.
    */
   private String read(Folder folder, CallSettings.Use use, ConfigurableEnvironment environment) {
     boolean skipsOwn = use.isOfProcess() || !environment.containsProperty(use.name());

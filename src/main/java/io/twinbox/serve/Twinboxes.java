@@ -53,7 +53,7 @@ public final class Twinboxes implements AutoCloseable {
     load(folder, environment, overrides, Map.of());
   }
 
-  /** Loads a folder. {@code health} is used only for the first, which runs the web server. */
+  /** Loads a folder. Only the first folder to be loaded serves the health indicators. */
   void load(
       Folder folder,
       ConfigurableEnvironment environment,

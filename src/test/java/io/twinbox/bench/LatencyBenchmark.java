@@ -125,7 +125,6 @@ public final class LatencyBenchmark extends TwinboxTest {
     return applied;
   }
 
-  /** Formats the latencies of the unordered ({@code first} = 0) or ordered (1) events. */
   private static String percentiles(long[] nanos, int first) {
     long[] millis =
         IntStream.iterate(first, i -> i < nanos.length, i -> i + 2)

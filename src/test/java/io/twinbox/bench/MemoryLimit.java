@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Compares throughput when an index fits into memory with throughput when it is four times the
- * memory of PostgreSQL and its page cache. Needs Linux, and an empty cgroup that limits memory.
+ * Measures how throughput drops when an index is four times as large as PostgreSQL's memory. Needs
+ * Linux, and an empty cgroup with which to limit that memory.
  */
 final class MemoryLimit {
 

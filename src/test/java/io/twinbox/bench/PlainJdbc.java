@@ -110,7 +110,6 @@ final class PlainJdbc {
             .build();
   }
 
-  /** Arguments: the database's URL, Pub/Sub's address, the style, events per claim. */
   public static void main(String[] arguments) throws Exception {
     PlainJdbc dispatcher =
         new PlainJdbc(

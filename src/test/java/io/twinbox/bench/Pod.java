@@ -22,7 +22,7 @@ final class Pod {
     return java(routes, "target/classes", TwinboxApplication.class);
   }
 
-  /** Prepares a process that starts from the built {@link Image}, and so as fast as a real pod. */
+  /** Prepares a process that uses the container image's files, to get a realistic startup time. */
   static TwinboxProcess.Launch ofImage(String routes) {
     List<String> command = jvmOptions(routes);
     command.addAll(List.of(Image.WITH_ARCHIVE, "-jar", Image.EXTRACTED));

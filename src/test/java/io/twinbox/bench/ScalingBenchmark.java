@@ -35,7 +35,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
     database.roundTrip(roundTrip);
   }
 
-  /** Returns the numbers of ordering keys to measure with: none, many and few. */
+  /** The benchmark runs once for each of these counts of distinct ordering keys. */
   abstract List<Integer> keys();
 
   abstract TwinboxProcess.Launch newPod() throws IOException;
@@ -151,7 +151,7 @@ public abstract class ScalingBenchmark extends TwinboxTest {
 
   private static final class Consume extends ScalingBenchmark {
 
-    /** The simulated network latency. At 20 ms, the benchmark would nearly saturate two cores. */
+    /** The simulated network latency. It is high so that the CPU does not become the bottleneck. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);
 
     private static final int PER_SECOND = 60;

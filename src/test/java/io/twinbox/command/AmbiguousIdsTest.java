@@ -95,7 +95,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aPlainNumberIsAcceptedAsAnEventKeyIfItCannotMeanAStoredMessage() {
+  void aNumericIdIsTreatedAsAnEventKeyUnlessItCouldBeTheIdOfAStoredMessage() {
     repair("inbox-discard --ids=4");
 
     assertThat(discarded()).containsExactly(order(4));
@@ -103,7 +103,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void anIdIsRejectedAsAmbiguousIfItMatchesBothAnEventKeyAndADeletedMessage() {
+  void anIdIsRejectedIfItCouldMeanEitherAnEventOrADeletedStoredMessage() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
 
     assertNotDiscarded("2", "stored:2 for a stored message that is gone", "event:2");
@@ -121,7 +121,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void anIdIsNotAmbiguousIfItMatchesTheIdAndTheKeyOfTheSameMessage() {
+  void theEraseCommandAcceptsAValueThatIsBothTheIdAndTheKeyOfOneMessage() {
     useOrderNumbersAsKeys();
 
     for (int run = 0; run < 2; run++) {
@@ -188,7 +188,7 @@ class AmbiguousIdsTest extends CommandTestBase {
   }
 
   @Test
-  void aPrintedIdThatCouldMeanAMessageOrAnEventHasAPrefixThatSaysWhich() {
+  void commandOutputSaysWhetherAnIdMeansAStoredMessageOrAnEvent() {
     run("reconcile", "--from=2000-01-01");
     assertThat(out.toString()).containsPattern("inbox-replay .*--ids=stored:[12],stored:[12]");
 

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.Test;
 class CallDecisionsTest extends HeldDatabaseTestBase {
 
   /**
-   * The states that a call to an external service can be in, one per row. The fields are: a letter
-   * that identifies the state in OUTCOMES, its name, the message's number of attempts, and the SQL
-   * assignments that create the state.
+   * The possible states of an external call. The columns are: the letter used in OUTCOMES, a name,
+   * the number of attempts, and the SQL that sets up the state.
    */
   private static final List<String[]> STATES =
       table(
@@ -212,8 +211,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theCallResendCommandDoesNotChangeTheIdempotencyKeyOfACallThatIsJustStarting()
-      throws Exception {
+  void theCallResendCommandKeepsTheIdempotencyKeyOfACallInProgress() throws Exception {
     try (Connection pod = jdbc.getDataSource().getConnection()) {
       pod.setAutoCommit(false);
       Databases.jdbc(pod)
@@ -256,19 +254,19 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
         .as("A repair has to go through call_decide")
         .containsExactlyInAnyOrder(
             "call_decide",
-            // These SQL functions need not ask call_decide whether a repair is allowed. They only
-            // record or prevent an attempt to call the external service.
+            // These functions are not repairs, so they may bypass call_decide. They only record or
+            // prevent an attempt to call the external service.
             "call_begin",
             "call_files_changed",
             "call_prevent",
             "call_settings_changed",
             "inbox_read_old_error",
-            // These SQL functions need not ask call_decide whether a repair is allowed. They only
-            // record, after a restore, that a call may already have been made.
+            // These functions may change call records directly, because they only record that a
+            // call may have been made before a database restore.
             "call_doubt",
             "inbox_restore_calls",
-            // These functions may change call records directly, because they only touch messages
-            // whose calls have never been attempted or will not be attempted again.
+            // These SQL functions need no safety check by call_decide. They only touch calls that
+            // have never been attempted, or will not be attempted again.
             "inbox_store_history",
             "inbox_erase_message",
             "inbox_remove_content");

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
-  void aProvidersCsvExportSavedByASpreadsheetDeterminesWhichCallsWereAlreadyMade()
-      throws IOException {
+  void theCallSettleCommandAcceptsACsvFileSavedByASpreadsheet() throws IOException {
     List<String> keys = List.of(emit("a"), emit("b"), emit("c"), emit("d"), emit("e"));
     repair("restore");
     String file =
@@ -46,15 +45,15 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
     assertThat(settle("--others=make", "Idempotency key,response\nfirst,paid")).isZero();
     assertThat(calls()).containsExactly("a settled");
-    // Simulate the consumer starting the settled call. A second `call-settle` must not mark it as
-    // never made, because the provider's CSV export is now out of date.
+    // Simulate a call that starts after the CSV export was made. The export cannot list it, so
+    // running `call-settle` again must leave it alone.
     jdbc.execute("UPDATE transactional_inbox_call SET open_calls = 1");
     settle("--others=make", "");
     assertThat(out.toString()).contains("No call is in doubt");
   }
 
   @Test
-  void noCallIsMadeIfTheProvidersExportOfPastCallsIsEmptyOrBeginsTooLate() throws IOException {
+  void theCallSettleCommandMakesNoCallsIfTheProvidersCsvLooksIncomplete() throws IOException {
     String older = emit("older");
     String newer = emit("newer");
     emit("never made");
@@ -78,7 +77,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theCallSettleCommandRejectsACsvExportThatStartsTooLateToListAnUnfinishedCall()
+  void theCallSettleCommandRejectsACsvThatDoesNotReachBackToTheOldestPendingCall()
       throws IOException {
     jdbc.update(
         """
@@ -93,7 +92,8 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theCallSettleCommandStillValidatesACsvExportThatIsDeclaredComplete() throws IOException {
+  void theCallSettleCommandValidatesACsvExportEvenIfTheOperatorSaysItIsComplete()
+      throws IOException {
     emit("a");
     put("without a key");
     repair("restore");
@@ -212,7 +212,7 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
   @Tag("slow")
-  void theCallSettleCommandRecognisesTheIdsOfEventsThatARestoreLeftUnpublished()
+  void theCallSettleCommandAcceptsCsvRowsForEventsThatAreUnpublishedAfterARestore()
       throws IOException {
     String schedule =
         "SELECT outbox_schedule('orders', 'x', event_key => ?, due_at => now() + interval '1 day')";

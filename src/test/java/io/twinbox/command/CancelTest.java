@@ -84,7 +84,7 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void anEmittedEventCannotBeCancelled() throws SQLException {
+  void aScheduledEventCannotBeCancelledOnceItIsInTheOutbox() throws SQLException {
     neverRestored();
     jdbc.execute(schedule("1 day") + ";" + PUT);
 

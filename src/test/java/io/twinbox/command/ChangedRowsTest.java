@@ -69,7 +69,7 @@ class ChangedRowsTest extends CommandTestBase {
   }
 
   @Test
-  void acceptingAChangedRowAcceptsEveryPayloadSeenForItSoFar() throws IOException {
+  void afterAnOperatorAcceptsARowsChangeItsEarlierPayloadsAreNotReportedAgain() throws IOException {
     emit("O-1", "a", "b", "c", "a", "b", "c");
     repair("accept-changed");
 

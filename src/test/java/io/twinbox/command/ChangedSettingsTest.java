@@ -66,7 +66,7 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void aCallWithAnUnknownOutcomeIsNotRetriedAtAChangedServiceUrl() {
+  void aCallWithAnUnknownOutcomeIsNotRetriedAfterTheServiceUrlChanges() {
     fail("unknown", 504);
     fail("refused", 401);
 
@@ -108,14 +108,14 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
-  void aSecretThatJavaCouldNotDecodeStopsTheStart() {
+  void startupFailsIfASecretHasAnInvalidCharacterEncoding() {
     assertThatThrownBy(() -> deploy("/main", "hush\uFFFD"))
         .hasStackTraceContaining("provider.key has characters")
         .hasMessageNotContaining("hush");
   }
 
   @Test
-  void anEventCreatedBeforeTheServiceUrlChangedIsNotSentToTheNewUrl() {
+  void aRepublishedEventCausesNoCallIfTheServiceUrlHasChangedSinceItsCreation() {
     Instant created = Instant.now();
     deploy("/standby", "old-secret");
 
@@ -127,7 +127,7 @@ class ChangedSettingsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aReplayAfterARestoreDoesNotRepeatAPossiblyMadeCallAtAChangedUrl(boolean failsOverFirst) {
+  void aCallIsNotRepeatedAfterARestoreIfTheServiceUrlHasChanged(boolean failsOverFirst) {
     stopPods();
     jdbc.execute(
         """

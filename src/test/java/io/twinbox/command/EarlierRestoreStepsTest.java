@@ -39,8 +39,8 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     bringBack("--stopped=" + stopped);
     int lookedUp = finishConsumersSteps(repairs);
 
-    // The operator need not ask the payment provider about events emitted after the consumer
-    // stopped. They stayed in Pub/Sub, so they cannot have caused a charge.
+    // Events emitted after the consumer stopped were never charged, so the operator need not look
+    // them up at the payment provider.
     assertThat(lookedUp).isEqualTo(hoursLater == 0 ? 0 : 10);
     assertOnceAndInOrder(5, "dead in the backup", "repeated");
   }
@@ -67,8 +67,7 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
     emit(4);
     put("never published");
     dispatch = start("dispatch");
-    // The restore procedure of version 0.6.0 did not have the following steps. Adding them is safe,
-    // because the consumer skips events that it has already applied.
+    // These steps were added to the restore procedure after 0.6.0. They must cause no duplicates.
     repair("restore");
     eventually().until(() -> backlog() == 0 && count("pubsub_outbox_queue") == 0);
     repair("inbox-replay --error-like=event_key");
@@ -150,7 +149,6 @@ class EarlierRestoreStepsTest extends RestoreTestBase {
         .isZero();
   }
 
-  /** Finishes the restore, and returns how many calls had to be looked up at the provider. */
   private int finishConsumersSteps(Repairs repairs) throws IOException {
     repairInbox("inbox-discard", "--ids=" + storedId(repairs.discarded));
     repairs.repeated.forEach(key -> lookUp(storedId(key), key));

@@ -39,7 +39,6 @@ class EndOfDoubtTest extends CommandTestBase {
             .replace("DAYS", "interval '%d days'".formatted(days)));
   }
 
-  /** Applies a renewal, and returns whether the next one is marked as a possible duplicate. */
   private boolean renew(int days, boolean wasMade) {
     jdbc.execute(
         """
@@ -74,14 +73,14 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void eventsDueSoonAfterARestoreCountAsPossibleDuplicatesEvenIfHandledMonthsLater() {
+  void delayingAScheduledEventDoesNotClearItsPossibleDuplicateMarkAfterARestore() {
     pass(100);
 
     assertThat(furtherRenewalsInDoubt(10)).isEqualTo(4);
   }
 
   @Test
-  void afterARestoreTheRenewalThatFollowsAConfirmedChargeCountsAsAPossibleDuplicate() {
+  void aChargeMadeBeforeARestoreMarksTheNextRenewalAsAPossibleDuplicate() {
     renew(90, false);
 
     assertThat(renew(30, true)).isTrue();
@@ -89,7 +88,7 @@ class EndOfDoubtTest extends CommandTestBase {
   }
 
   @Test
-  void aSecondRestoreExtendsThePeriodInWhichScheduledEventsCountAsPossibleDuplicates() {
+  void scheduledEventsAreMarkedAsPossibleDuplicatesForLongerAfterASecondRestore() {
     renew(90, false);
 
     restore("60 days");

@@ -79,7 +79,7 @@ class HistoryCallsTest extends CommandTestBase {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
-  void aSecondImportOfPastEventsCanChangeWhetherTheyCallTheExternalService(int charged) {
+  void importingPastEventsAgainCanTurnTheirPendingExternalCallsOnOrOff(int charged) {
     IntStream.range(0, 20).forEach(n -> put("event " + n));
     dispatch();
     repair(charged == 0 ? TAKE_OVER : "inbox-history");
@@ -104,7 +104,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingPastEventsForAnExistingConsumerDoesNotSkipTheCallsForItsBacklog() {
+  void rerunningTheHistoryCommandDoesNotSkipExternalCallsForNewEvents() {
     put("old");
     dispatch();
     repair("inbox-history");
@@ -118,7 +118,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void theHistoryCommandAlsoSkipsTheCallsOfOldEventsThatAreNotYetPublished() {
+  void importingPastEventsCanSkipExternalCallsEvenForUnpublishedEvents() {
     List<UUID> old = IntStream.range(0, 5).mapToObj(n -> put("old " + n)).toList();
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
     jdbc.update("UPDATE pubsub_outbox_queue SET due_at = 'infinity' WHERE seq = 1");
@@ -172,7 +172,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingHistorySkipsTheCallForAnOldRowWhoseEventIsStillUnpublished() throws IOException {
+  void theHistoryCommandSkipsTheExternalCallOfAnOldEventEvenIfItIsUnpublished() throws IOException {
     query(rows("old", 1, LONG_AGO));
     jdbc.execute("SELECT outbox_put('orders', 'old 1', '{}', NULL, 'old 1', 'orders-source')");
 
@@ -181,7 +181,8 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingPastEventsWithTheCallsFromOptionFailsIfTheirAgeIsUnknown() throws IOException {
+  void theHistoryImportFailsIfItCannotTellWhichEventsAreOldEnoughToSkipTheirCalls()
+      throws IOException {
     assertThat(refusal(TAKE_OVER)).contains("has no events yet", "query.sql");
 
     put("from a service");
@@ -206,7 +207,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingPastEventsWithACutoffTimeFailsIfTheirSourceRowsHaveChanged() throws IOException {
+  void importingPastEventsFailsIfItCannotTellWhichOnesStillNeedAnExternalCall() throws IOException {
     query(rows("changed", 1, LONG_AGO), rows("gone", 1, LONG_AGO), rows("twice", 1, LONG_AGO));
     produce();
     dispatch();
@@ -225,7 +226,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingHistoryFailsIfAnOldEventLacksThePubSubIdNeededToSkipItsCall() {
+  void theHistoryCommandRejectsUnpublishedOldEventsIfTheInboxIsKeyedByPubSubId() {
     settings.put("twinbox.consume.key", "message-id");
     put("old");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -265,7 +266,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void importingHistorySkipsTheCallForAnOldEventEvenIfItHasNewerDuplicates() {
+  void anImportedOldEventCausesNoExternalCallEvenIfItHasRecentDuplicates() {
     settings.put("twinbox.consume.key", "payload.invoice");
     put("{\"invoice\": 1}");
     jdbc.update("UPDATE pubsub_outbox SET created_at = CAST(? AS timestamptz)", LONG_AGO);
@@ -306,7 +307,7 @@ class HistoryCallsTest extends CommandTestBase {
   }
 
   @Test
-  void skippingAnEventsExternalCallInAdvanceDoesNotMakeTheEventLookDelivered() {
+  void markingAnEventToSkipItsCallDoesNotMakeCommandsReportItAsDelivered() {
     UUID id = put("old");
     settings.remove("twinbox.reconcile.inbox.url");
     repair("inbox-history --calls-from=" + Instant.now());

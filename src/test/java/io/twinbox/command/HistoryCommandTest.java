@@ -170,7 +170,7 @@ class HistoryCommandTest extends CommandTestBase {
   }
 
   @Test
-  void importingPastEventsRequiresTheIncompleteOptionIfSomeWereDeleted() throws IOException {
+  void importingPastEventsFailsByDefaultIfSomeOfThemHaveBeenDeleted() throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
     settings.put("spring.datasource.url", databaseUrl + "?options=-crole=twinbox_maintain");

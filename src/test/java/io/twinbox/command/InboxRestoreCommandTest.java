@@ -117,7 +117,8 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void aRestoredMessageBecomesADeadLetterIfItsCallMayAlreadyHaveBeenMade() throws IOException {
+  void afterARestoreAMessageBecomesADeadLetterIfItsExternalCallMayHaveBeenMade()
+      throws IOException {
     topicFile("call.camel.yaml", "");
     actAsMaintain();
     jdbc.execute(
@@ -151,7 +152,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void ifTheOutboxWasRestoredTooANewEventIsTreatedAsAPossibleDuplicate() throws IOException {
+  void afterAnOutboxRestoreANewlyEmittedEventIsTreatedAsAPossibleDuplicate() throws IOException {
     topicFile("call.camel.yaml", "");
     put("emitted again");
 
@@ -191,7 +192,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void largeEventsKeepTheirOrderAcrossBatches() {
+  void theInboxRestoreCommandKeepsLargeEventsInOrder() {
     for (String payload : List.of("1", "2", "3")) {
       put(payload.repeat(1_500_000), "{}", "a");
     }
@@ -215,7 +216,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
   }
 
   @Test
-  void theInboxRestoreCommandDetectsThatItIsConnectedToTheOldDatabase() {
+  void theInboxRestoreCommandFailsIfTheDatabaseDoesNotLookRestored() {
     applied(published("applied after the backup", null, 30));
     jdbc.execute("UPDATE transactional_inbox SET created_at = now() - interval '30 hours'");
     String command = RESTORE + " --stopped=" + hoursAgo(10) + " --reason=INC-7 --yes";
@@ -266,8 +267,7 @@ class InboxRestoreCommandTest extends CommandTestBase {
 
   @Test
   void theInboxRestoreCommandAsksTheDatabaseWhetherAConsumerCallsAnExternalService() {
-    // The current folder may belong to another consumer. So `inbox-restore` must ask the database
-    // whether the selected consumer calls an external service.
+    // Run the command with another consumer's settings, as if from that consumer's folder.
     settings.put("twinbox.consumer", "mail");
     jdbc.execute(
         """

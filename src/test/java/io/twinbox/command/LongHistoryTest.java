@@ -20,8 +20,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * Counts the database pages that commands read for today's events as old events accumulate. {@code
- * -Devents} sets the number of old events in the smaller of the two measurements.
+ * Tests that commands do not slow down as old events accumulate, by counting the database pages
+ * that they read. {@code -Devents} sets the initial number of old events.
  */
 @Tag("slow")
 class LongHistoryTest extends CommandTestBase {

@@ -45,7 +45,7 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void aProcessConfirmsAPauseOnlyAfterItsWorkEndsAndMustConfirmEachNewPause() {
+  void aProcessConfirmsAPauseOnlyAfterFinishingItsCurrentWork() {
     Pause process = process();
     assertThat(process.tryBegin()).isTrue();
     repair("pause");
@@ -195,8 +195,7 @@ class PauseTest extends CommandTestBase {
     eventually().until(() -> backlog() == 0);
     assertThat(jdbc.queryForList("SELECT what FROM effect ORDER BY n", String.class))
         .containsExactly("old", "new");
-    // A stopping process deletes its row in twinbox_process only if it is idle and has recently
-    // read from the database whether it is paused. Pausing and refreshing ensure both.
+    // Make the pod idle and let it reach the database, or it would not deregister when it stops.
     repair("pause --wait");
     pod.getBean("consumePause", Pause.class).refresh();
     stop(pod);

@@ -80,7 +80,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void aMismatchInTotalsIsInconclusiveWhileAnyConsumerStillAwaitsAnEvent() throws IOException {
+  void differingTotalsAreReportedAsNotFinalWhileAnEventIsStillInFlight() throws IOException {
     jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'upstream', 'sales')");
     jdbc.execute("SELECT outbox_put('sales', 'on its way')");
     assertThat(reconcile()).as("%s", out).isEqualTo(4);
@@ -91,7 +91,7 @@ class PostgresPairTest extends CommandTestBase {
   }
 
   @Test
-  void theCsvListsNoDifferencesWhileTheDatabaseIsOnHoldAfterARestore() throws IOException {
+  void theReconcileCommandOmitsDifferencesFromItsCsvUntilARestoreIsFinished() throws IOException {
     Path csv = topicDir.resolve("differences.csv");
     jdbc.execute("SELECT twinbox_check_database(NULL, NULL, 'lost work')");
 

@@ -199,7 +199,7 @@ class RealServicesTest extends CommandTestBase {
   }
 
   @Test
-  void aRefusedRetryLeavesTheOutcomeUnknownIfAnEarlierAttemptMayHaveSucceeded() throws IOException {
+  void aCallWithAnUnknownOutcomeStaysUnknownIfTheServiceRejectsItsRetry() throws IOException {
     route("call", SEND.formatted("?finalStatusCodes=422"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
     service.answerWith(

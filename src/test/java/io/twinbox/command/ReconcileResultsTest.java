@@ -53,7 +53,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void aSchemaUpgradeDoesNotReportAlreadyResolvedDifferencesInTotalsAgain() throws IOException {
+  void anUpgradeDoesNotReopenResolvedReconciliationDifferences() throws IOException {
     record("different", false, 1, 5);
     record("balanced", true, 10, 20);
     record("different", false, 2, 6);
@@ -107,7 +107,7 @@ class ReconcileResultsTest extends CommandTestBase {
   }
 
   @Test
-  void theNightlyReconcileCanBeOverdueEvenIfItHasNoAmountsToCompare() throws IOException {
+  void aMissedNightlyReconcileIsReportedEvenIfItHasNoAmountsToCompare() throws IOException {
     record("different", true, 1, 20);
 
     expect("{}", false);

@@ -74,7 +74,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void theReconcileCsvOmitsDifferencesWhileSourceRowsMayStillBeEmitted() throws IOException {
+  void theReconcileCommandExportsNoDifferencesWhileEventsMayStillArrive() throws IOException {
     readFrom("usage", daysAgo(5));
     row("missed", "EUR", "1", null, daysAgo(4));
     Path consumer = Files.createDirectory(topicDir.resolve("ledger"));
@@ -113,7 +113,7 @@ class ReconcileSpanTest extends TotalsTestBase {
   }
 
   @Test
-  void pastEventsThatANewConsumerHasAppliedAreIncludedInTheComparedTotals() {
+  void theReconcileCommandCountsAppliedEventsThatAreOlderThanTheConsumer() {
     runConsumerSince(daysAgo(4));
     row("history", "EUR", "100", "10", daysAgo(20));
     published("history", daysAgo(20), true);

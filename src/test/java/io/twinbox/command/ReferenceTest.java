@@ -36,7 +36,7 @@ class ReferenceTest {
       new MockEnvironment().withProperty("twinbox.topic-dir", "none");
 
   @Test
-  void theReferenceListsExactlyTheCommands() throws IOException {
+  void theReferenceManualListsEveryCommandAndNoUnknownOnes() throws IOException {
     String commands = section("docs/reference.md", "Commands");
     List<String> listed = new ArrayList<>(find(FIRST_COLUMN, commands));
     listed.addAll(find("`([a-z][a-z-]+)`", section("docs/reference.md", "Operations")));

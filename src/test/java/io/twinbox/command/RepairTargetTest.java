@@ -135,7 +135,7 @@ class RepairTargetTest extends CommandTestBase {
   }
 
   @Test
-  void aRepairSucceedsForAlreadyRepairedIdsButFailsForUnknownIds() throws IOException {
+  void aRepairCommandCanBeRepeatedButFailsForUnknownIds() throws IOException {
     deadLetter(jdbc, "ledger");
     String group = rows("failures", "group").get(0);
     repair("inbox-replay --ids=" + group);
@@ -197,8 +197,8 @@ class RepairTargetTest extends CommandTestBase {
     String command = "--consumer=ledger inbox-replay --reason=reconcile --ids=1";
     assertThat(out.toString()).contains(" java -jar twinbox.jar %s\n".formatted(command));
 
-    // The option --consumer finds a consumer's folder only from inside the project. When reconcile
-    // runs elsewhere, the repair command that it suggests must include the path.
+    // Outside the project, the suggested repair command must include the consumer's path, because
+    // `--consumer` cannot find the folder from there.
     settings.put("twinbox.topic-dir", topicDir.getRoot().toString());
     run("reconcile", folder.toString());
     assertThat(out.toString())

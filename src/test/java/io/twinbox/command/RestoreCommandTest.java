@@ -63,7 +63,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
         VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
         """,
         error);
-    // Mark the call as never made. This has no effect if one of its requests has succeeded.
+    // Act as an operator who declares the call never made. A partly done call stays unchanged.
     jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
 
     assertThat(repair("restore")).contains("The hold has ended");
@@ -122,8 +122,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theRestoreCommandPausesAConsumerAddedAfterTheBackupEvenIfItNeverReadAMessage()
-      throws IOException {
+  void theRestoreCommandPausesANewConsumerThatHasNeverReadAMessage() throws IOException {
     jdbc.execute(
         "INSERT INTO twinbox_retention VALUES ('orders', 'new', '30 days'), ('orders', '', '30 days')");
     emit("lost");
@@ -219,7 +218,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void theNothingLostOptionIsRejectedIfAProcessHasDetectedLostData() {
+  void anOperatorCannotDeclareARestoreLosslessIfAProcessHasDetectedLostData() {
     emit("waiting");
     repair("restore --nothing-lost");
     assertThat(count("twinbox_hold") + count("inbox_message") + count("twinbox_restore")).isZero();
@@ -260,7 +259,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void aReplayRepeatsACallInDoubtOnlyIfItsIdempotencyKeyIsUnchangedAndNotExpired() {
+  void afterARestoreAReplayRepeatsOnlyCallsThatTheServiceCanDeduplicate() {
     emit("with a key");
     put("without a key");
     repair("restore");
@@ -287,7 +286,7 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  void unresolvedCallsAfterARestoreAreListedWhicheverTopicIsConfigured() throws IOException {
+  void callsBlockedByARestoreAreListedEvenIfAnotherTopicIsSelected() throws IOException {
     emit("a");
     emit("b");
     repair("restore");

@@ -113,8 +113,8 @@ class RestoreTest extends RestoreTestBase {
         .until(
             () -> count("inbox_dead") == 2 && backlog() == 0 && count("pubsub_outbox_queue") == 0);
 
-    // Since the restore, the same event exists under two ids, and it was already charged under the
-    // old one. Neither delivering nor repairing the copy with the new id may charge it again.
+    // The event was charged under oldId, and emitted again as newId after the restore. None of
+    // these repairs may charge it a second time.
     repair("inbox-replay --ids=" + newId);
     eventually().until(() -> count("inbox_dead WHERE NOT replay") == 2);
     assertThat(commit("call-settle --others=make " + exportCharges())).isOne();
@@ -160,7 +160,7 @@ class RestoreTest extends RestoreTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void restoringABackupFromBeforeAConsumerExistedNeitherRepeatsNorLosesItsCharges(
+  void customersAreChargedExactlyOnceAfterRestoringABackupOlderThanTheConsumer(
       boolean repeatsHistory) throws Exception {
     inboxUrl = databaseUrl;
     inbox = jdbc;
@@ -169,8 +169,7 @@ class RestoreTest extends RestoreTestBase {
     emit("waived", null);
     String charged = emit("charged", null);
     eventually().until(() -> count("pubsub_outbox_queue") == 0);
-    // Simulate restoring a backup that was taken before the consumer existed. Between the backup
-    // and the restore, the consumer had charged only one of the two events.
+    // Simulate restoring a backup that was taken before the consumer existed.
     jdbc.execute("UPDATE twinbox_database SET tables = 'other'");
     startConsume();
 

@@ -74,7 +74,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void anOnDemandSourceIsNeverReportedAsDelayedButItsFailedRunIsReported() throws Exception {
+  void aQueryThatRunsOnlyOnDemandIsNeverReportedAsOverdue() throws Exception {
     topicFile("query.sql", QUERY);
     assertThat(produce("twinbox.produce.schedule=on-demand")).isZero();
     jdbc.execute("UPDATE produce_run SET finished_at = now() - interval '20 days'");
@@ -129,7 +129,7 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
-  void aNightlyReconcileWithoutTotalsQueriesStillFindsALostEventAndALateRow() throws Exception {
+  void aNightlyReconcileFindsMissingEventsEvenIfItHasNoAmountsToCompare() throws Exception {
     Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
     Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
     runConsumerSince(daysAgo(10));

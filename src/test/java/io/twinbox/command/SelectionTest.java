@@ -266,7 +266,7 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  void reconcileGroupsTheFoldersWithNothingToCompareAndEndsWithAnOverallResult() {
+  void reconcilingSeveralFoldersEndsWithOneOverallVerdict() {
     jdbc.execute("DELETE FROM transactional_inbox_dead_letter");
     assertThat(run("reconcile")).as("%s%s", out, err).isZero();
     assertThat(out.toString())

@@ -124,7 +124,7 @@ class SettledTotalsTest extends TotalsTestBase {
         "UPDATE transactional_inbox_consumer SET seen_at = now() - interval '2 minutes'",
         "DELETE FROM transactional_inbox_consumer"
       })
-  void theReconcileCommandComparesOnlyTotalsFromBeforeAConsumersBacklog(String pausedResumedOrDown)
+  void theReconcileCommandDoesNotReportAConsumersBacklogAsAMismatch(String pausedResumedOrDown)
       throws Exception {
     publishTwentyMinutesAgo();
     jdbc.execute(pausedResumedOrDown);
@@ -139,7 +139,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aMissingEventIsNotReportedAsADifferenceJustAfterItsConsumerRestarts() {
+  void reconcileGivesARestartedConsumerTimeToCatchUpBeforeReportingADifference() {
     publishTwentyMinutesAgo();
     jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
 
@@ -196,7 +196,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void aMismatchInATotalStaysReportedUntilTheTotalCanBeComparedAgain() throws Exception {
+  void aMismatchStaysReportedIfTheNextReconcileRunSkipsTheAffectedTotal() throws Exception {
     settings.put("twinbox.consumer", "ledger");
     totals(
         "SELECT customer, SUM(amount) AS total, MAX(arrived) AS watermark FROM billing.usage GROUP BY 1",
@@ -282,7 +282,7 @@ class SettledTotalsTest extends TotalsTestBase {
   }
 
   @Test
-  void reconcilingIsInconclusiveUntilTheEventsOfTheFirstQueryRunAreApplied() throws Exception {
+  void reconcilingIsInconclusiveShortlyAfterATopicsQueryHasRunForTheFirstTime() throws Exception {
     jdbc.execute("DELETE FROM produce_run WHERE started_at < now() - interval '1 h'");
 
     assertResult("not final", null);

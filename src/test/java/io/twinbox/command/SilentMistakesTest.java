@@ -86,7 +86,8 @@ class SilentMistakesTest extends CommandTestBase {
   }
 
   @Test
-  void anOperatorMustSupplyTheResponseForACallThatFailedHalfway() throws IOException {
+  void anOperatorMustSupplyTheResponseIfACallFailsAfterItsFirstRequestSucceeded()
+      throws IOException {
     replayAfterFixing(
         "{to: '{{provider.url}}/charges'}, {setBody: {constant: '{\"total\": 5}'}}, " + REFUND);
     awaitDeadLetter();
@@ -123,7 +124,7 @@ class SilentMistakesTest extends CommandTestBase {
         "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
         "call | " + REFUND + " | The request was not sent"
       })
-  void aSilentMistakeSuchAsAMissingFieldFailsATestOnlyUnderTheStricterEdition(
+  void aMistakeSuchAsAMissingFieldFailsATestOnlyIfTheProjectOptsInToStricterRules(
       String route, String steps, String error) throws IOException {
     route("", route, steps);
     topicFile(

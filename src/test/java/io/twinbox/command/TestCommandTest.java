@@ -598,7 +598,8 @@ class TestCommandTest {
   }
 
   @Test
-  void rehearseReportsAnEditThatDelaysOrCancelsAnAlreadyScheduledEvent() throws IOException {
+  void theRehearseCommandReportsAHandlerEditThatDelaysOrCancelsAScheduledEvent()
+      throws IOException {
     databaseUrl = TwinboxTest.createDatabase();
     String schedule =
         "SELECT outbox_schedule('reminders', 'x', event_key => 'r', due_at => now() + interval '3 days')";

@@ -18,8 +18,7 @@ class TotalsTest extends TotalsTestBase {
   private static final String JANUARY = "2026-01-15T00:00:00Z";
 
   @Test
-  void aOneCentDifferenceAndGroupsMissingFromEitherDatabaseArePrintedAndRecorded()
-      throws Exception {
+  void theReconcileCommandReportsTotalsThatDifferByOneCentOrAreMissing() throws Exception {
     row("equal", "EUR", "10.50", "10.5000", JANUARY);
     row("cent", "EUR", "12345678901234567890.12", "12345678901234567890.13", JANUARY);
     row("=1+1", "USD", "7", null, JANUARY);
@@ -159,7 +158,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void aMistakeInATotalsQueryIsReportedWithItsFileAndRecorded() throws Exception {
+  void theReconcileCommandNamesTheFileOfAnInvalidTotalsQuery() throws Exception {
     row("secret", "EUR", "1", "1", JANUARY);
     jdbc.execute(
         "CREATE FUNCTION wipe() RETURNS int LANGUAGE sql AS 'DELETE FROM booking RETURNING 1'");
@@ -242,7 +241,7 @@ class TotalsTest extends TotalsTestBase {
 
   @Test
   @Tag("slow")
-  void theReconcileCommandsJsonOutputListsEventStatesIfNoFolderIsGiven() throws Exception {
+  void theReconcileCommandPrintsEventStatesAsJsonWhenRunWithoutAFolderArgument() throws Exception {
     row("a", "EUR", "100", "10", JANUARY);
     put("queued");
 

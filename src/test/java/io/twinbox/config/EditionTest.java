@@ -33,7 +33,8 @@ class EditionTest extends TwinboxTest {
   }
 
   @Test
-  void aMissingSafetySettingIsAWarningOnlyIfStricterRulesAreEnabled() throws IOException {
+  void theCheckCommandWarnsAboutUnsetRecommendedSettingsOnlyIfTheProjectOptsIn()
+      throws IOException {
     topicFile("topic.properties", PROVIDER);
     assertThat(checkStrictly(0))
         .containsPattern("note: .*Set twinbox.produce.from.*has run already.*1970-01-01T00:00:00Z")
@@ -42,8 +43,7 @@ class EditionTest extends TwinboxTest {
     topicFile("topic.properties", PROVIDER + CURRENT + "twinbox.consume.repeat-call=\n");
     assertThat(checkStrictly(1)).contains(": 2 warnings", "found: 2");
 
-    // `check --strict` demands explicit values for these two settings. They must count as set
-    // despite an undefined variable, a name in camel case, and a value that equals the default.
+    // `check --strict` requires these two settings, and must accept these unusual ways to set them.
     String choices = "twinbox.produce.from=${START}\ntwinbox.consume.repeatCall=23h\n";
     topicFile("topic.properties", PROVIDER + CURRENT + choices);
     assertThat(checkStrictly(0)).doesNotContain("Set twinbox");
@@ -59,7 +59,7 @@ class EditionTest extends TwinboxTest {
           {choice: {when: [{simple: "${body[test]}", steps: [log: a test]}]}}     | false
           {validate: {simple: "${variable.response} != null"}}                    | false
           """)
-  void theCheckCommandNotesThatAFilterInTheHandlerDoesNotPreventTheExternalCall(
+  void theCheckCommandPointsOutThatEventsFilteredByTheHandlerStillCauseCalls(
       String step, boolean isNoted) throws IOException {
     topicFile("topic.properties", PROVIDER);
     topicFile("handle.camel.yaml", "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));

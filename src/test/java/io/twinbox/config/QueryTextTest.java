@@ -77,7 +77,7 @@ class QueryTextTest {
   }
 
   @Test
-  void aConsumerReadsTheQueryWithTheSettingsOfItsTopic() throws IOException {
+  void placeholdersInAQueryUseTheTopicsSettingsAndNotTheConsumers() throws IOException {
     Files.writeString(folder.resolve("topic.properties"), "source.dataset=of_the_topic");
     Path query = Files.writeString(folder.resolve("query.sql"), "{{source.dataset}}");
     MockEnvironment consumer =

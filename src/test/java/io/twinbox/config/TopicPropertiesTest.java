@@ -147,7 +147,7 @@ class TopicPropertiesTest {
                   .formatted(
                       problems.get(written),
                       keep.formatted(exact, correct.getOrDefault(written, "stock"))));
-      // The escaped spelling that the error suggests for keeping the old name must itself be valid.
+      // The error suggests writing the name with escapes. Check that this suggestion works.
       ConfigurableEnvironment kept = load("twinbox.consumer=" + exact);
       assertThat(findings(kept)).isEmpty();
     }
@@ -218,7 +218,7 @@ class TopicPropertiesTest {
   }
 
   @Test
-  void conflictingSettingsAreReportedAndUnresolvedVariablesAreSkipped() throws IOException {
+  void conflictingSettingsAreReportedButAnUnsetEnvironmentVariableIsNot() throws IOException {
     assertThat(BindingCheck.check(load("twinbox.produce.until=1970-01-01T00:00:00Z")))
         .singleElement()
         .asString()

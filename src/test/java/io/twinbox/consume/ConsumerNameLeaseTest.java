@@ -13,7 +13,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Tag("slow")
 class ConsumerNameLeaseTest extends TwinboxTest {
 
-  /** The subscriptions would share an inbox, so each would skip events that the other applied. */
+  /** Subscriptions with one consumer name share an inbox, and would skip each other's events. */
   @Test
   void ifTwoSubscriptionsShareAConsumerNameOnlyOneIsReadAtATime() throws Exception {
     createTopicAndSubscription();

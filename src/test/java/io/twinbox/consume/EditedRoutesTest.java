@@ -151,7 +151,7 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void headersDoNotOverwriteEventAttributesAndReservedHeadersAreNotPublished() throws Exception {
+  void routeHeadersArePublishedAsAttributesUnlessTheirNameIsTakenOrReserved() throws Exception {
     StringBuilder steps = new StringBuilder();
     for (String name :
         "OUTBOX_ID outbox_created_at TYPE kind CAMELOwn googOwn Authorization breadcrumbId"
@@ -215,7 +215,6 @@ class EditedRoutesTest extends TwinboxTest {
     assertThat(count("inbox_message")).isZero();
   }
 
-  /** Each case has a built-in route, a payload, and steps that replace all steps of the route. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -261,7 +260,7 @@ class EditedRoutesTest extends TwinboxTest {
           apply   | event | {transacted: {steps: [{idempotentConsumer: {ONCE, steps: [{log: nothing}]}}]}}
           apply   | fails | {doTry: {steps: [{to: 'sql:SELECT 1 / 0'}], CATCH}}
           """)
-  void aMessageThatAnEditedRouteSkipsStaysADeadLetterWhenItIsReplayed(
+  void replayingADeadLetterDoesNotLoseItIfAnEditedBuiltInRouteSkipsIt(
       String route, String payload, String steps) throws Exception {
     replaceSteps(route, steps);
 
@@ -288,7 +287,8 @@ class EditedRoutesTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"consume", "attempt", "apply"})
-  void aFailureThatOnExceptionHandlesLosesNoMessage(String route) throws Exception {
+  void aFailedMessageIsNotLostIfAnEditedRouteMarksTheExceptionAsHandled(String route)
+      throws Exception {
     String handled =
         "- onException: {exception: [java.lang.Exception], handled: {constant: true}, steps: [{log: handled}]}\n";
     load(route, handled + Files.readString(file(route)));

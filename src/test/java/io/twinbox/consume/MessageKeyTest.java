@@ -101,8 +101,7 @@ class MessageKeyTest {
           payload.id                         | {"id": 1, "cut                           |
           payload.id                         | ''                                       |
           """)
-  void theKeyIsBuiltFromTheConfiguredPartsAndIsNullIfAPartIsUnusable(
-      String setting, String payload, String key) {
+  void theMessageKeyIsBuiltFromTheConfiguredFields(String setting, String payload, String key) {
     assertThat(key(setting, payload, Map.of("a.b", "50% a:b, ü"))).isEqualTo(key);
   }
 
@@ -112,8 +111,8 @@ class MessageKeyTest {
   }
 
   /**
-   * Version 0.3.0 treated an overlong key attribute as missing, so an operator may have assigned a
-   * message key by hand. Hashing the attribute now would give that message a second key.
+   * A single overlong attribute is still rejected, as in version 0.3.0. An operator may have given
+   * such a message a key by hand, and a hash would be a second key for the same message.
    */
   @Test
   void aMessageKeyThatIsTooLongIsHashedIfItHasSeveralPartsAndOtherwiseRejected() {

@@ -55,8 +55,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void largeMessagesWaitForMemoryInOrderWhileSmallMessagesOvertakeThem()
-      throws InterruptedException {
+  void smallMessagesOvertakeLargeMessagesThatAreWaitingForMemory() throws InterruptedException {
     add("large", "", 60);
     add("larger than the limit", "C", 500);
     add("behind it", "C", 0);
@@ -89,11 +88,11 @@ class MessageSchedulerTest {
   }
 
   /**
-   * Pub/Sub moves an ordering key to a new pod only when none of the key's messages is outstanding.
-   * So a pod must finish all messages of some keys, or new pods would get no work.
+   * New pods get work only if an existing pod finishes all its messages of some ordering key,
+   * because only then can Pub/Sub reassign that key.
    */
   @Test
-  void oneWorkerDrainsASingleOrderingKeyWhileAnotherRotatesThroughTheRest()
+  void oneWorkerStaysWithAnOrderingKeyWhileAnotherSwitchesKeysAfterEachMessage()
       throws InterruptedException {
     scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     for (int i = 1; i <= 3; i++) {
@@ -122,7 +121,8 @@ class MessageSchedulerTest {
    * from being processed, that attempt would be wasted.
    */
   @Test
-  void aStoredMessageThatWasClaimedBeforeAPauseIsStillProcessed() throws InterruptedException {
+  void pausingAConsumerStillLetsItFinishMessagesAlreadyLoadedFromTheDatabase()
+      throws InterruptedException {
     scheduler = new MessageScheduler(throttle, pause, 100, oversized, 1);
     add("first", "A", 0);
     add("second", "A", 0);
@@ -150,7 +150,7 @@ class MessageSchedulerTest {
   }
 
   @Test
-  void aNewMessageWaitsInMemoryBehindRetriesUnlessTooManyMessagesAreWaiting()
+  void aNewMessageWaitsForStoredMessagesWithItsOrderingKeyUnlessTheQueueIsTooLong()
       throws InterruptedException {
     addStored("first", "C");
     add("fresh", "C", 0);
@@ -183,11 +183,7 @@ class MessageSchedulerTest {
     assertThat(next("later").messages().get(0).isHeldBack()).isFalse();
   }
 
-  /**
-   * While an external service is down, the rate limiter rarely permits a call. The poll for stored
-   * messages may take the only permit, find nothing to do, and give it back. A waiting message can
-   * then start earlier than the limiter predicted.
-   */
+  /** Throttling can end early, because another thread may return an unused rate limit permit. */
   @Test
   @Timeout(180)
   void aThrottledMessageStartsEarlyIfTheThrottlingEndsSoonerThanExpected()

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class OrderingKeysTest extends TwinboxTest {
 
   /**
-   * Twinbox learns from Pub/Sub's responses whether a subscription is ordered, but keep-alives omit
-   * that flag. One can overtake a message, because Google's client delivers on another thread.
+   * Pub/Sub's keep-alive responses omit the flag that says that a subscription is ordered. Twinbox
+   * must not conclude from them that ordering is off.
    */
   @Test
   void aPubSubKeepAliveResponseDoesNotEraseTheOrderingKeyOfAWaitingMessage() {

@@ -28,7 +28,7 @@ class OtherPublishersTest {
   private static final String CHANGE =
       "{'before': null, 'after': {'id': %d}, 'source': {'txId': 560, 'lsn': %d}, 'op': 'c'}";
 
-  /** Nearly identical events of each publisher, which must not be mistaken for duplicates. */
+  /** Similar but distinct events, by publisher. None may be treated as a duplicate. */
   private static final Map<String, List<PubsubMessage>> EVENTS =
       Map.of(
           "Twinbox",

@@ -30,12 +30,11 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   /**
-   * When a stored message is applied, a trigger releases the next message with the same ordering
-   * key. The trigger misses a message that is stored after it has run, but before its transaction
-   * has committed. This can happen while the commit waits for a replica.
+   * Applying a message fires a trigger that wakes the next one. Here the next message is stored
+   * between the trigger and the commit, so the trigger misses it.
    */
   @Test
-  void aMessageStoredWhileItsPredecessorIsCommittingStillBecomesDue() throws Exception {
+  void aMessageIsNotStuckIfItIsStoredWhileThePreviousMessageIsCommitting() throws Exception {
     store("first", "now()");
     try (Connection other = dataSource(databaseUrl).getConnection();
         Statement applies = other.createStatement()) {
@@ -76,7 +75,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageStuckBehindAnAlreadyAppliedMessageIsReleased() {
+  void aLeftoverCopyOfAnAppliedMessageDoesNotBlockLaterMessagesForever() {
     store("left over", "'infinity'");
     store("second", "NULL");
     jdbc.execute("INSERT INTO transactional_inbox VALUES ('ledger', 'left over')");
@@ -95,12 +94,9 @@ class StoredMessagesTest extends TwinboxTest {
     assertThat(take()).containsExactly("second");
   }
 
-  /**
-   * Dead letters must wait for an operator. Some have no message key, and an automatic retry could
-   * apply them under a wrong key.
-   */
+  /** Only an operator may retry a dead letter, because it may lack a valid message key. */
   @Test
-  void aDeadLetterIsNotRetriedWhenItsPredecessorIsApplied() {
+  void applyingAMessageDoesNotRetryTheDeadLetterQueuedBehindIt() {
     store("first", "now()");
     store("dead", "'infinity'");
     store("third", "NULL");
@@ -116,7 +112,7 @@ class StoredMessagesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageDoesNotScanThousandsOfHeldBackMessagesOfAnotherOrderingKey() throws Exception {
+  void checkingMessageOrderDoesNotScanTheBacklogOfOtherOrderingKeys() throws Exception {
     store("dead", "'infinity'");
     jdbc.execute(
         """

@@ -138,7 +138,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageFromGooglesClientLibraryAndItsDuplicateContinueThePublishersTrace() {
+  void theConsumerContinuesATraceStartedByGooglesPubSubClient() {
     String trace = newTrace();
     Map<String, String> attributes =
         Map.of("outbox_id", "google", "googclient_traceparent", parent(trace));
@@ -198,7 +198,7 @@ class TracesTest extends TwinboxTest {
   }
 
   @Test
-  void theHandlersTraceIsNotAddedToAnEventThatHasATraceparentOrTooManyAttributes() {
+  void anEmittedEventInheritsNoTraceContextIfItHasItsOwnOrHasTooManyAttributes() {
     jdbc.execute(
         """
         BEGIN;

@@ -56,7 +56,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void ordinaryErrorsDoNotUseThePhrasesReservedForErrorsAfterARestore() throws IOException {
+  void ordinaryErrorMessagesCannotBeMistakenForErrorsCausedByADatabaseRestore() throws IOException {
     Stream.Builder<String> texts = Stream.<String>builder().add("service").add("key").add("%");
     for (Path file : sources(".*/(consume|handler/call|handler/request)/\\w+\\.java")) {
       Pattern.compile("\"(.*)\"")
@@ -72,7 +72,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theSqlThatMarksAMessageAsRestoredAndTheSqlThatFindsItUseTheSameText() throws IOException {
+  void allSqlFilesUseTheSameErrorPrefixForRestoredMessages() throws IOException {
     String why =
         "inbox-history waives a stored message's call only if its error begins with Restored";
 
@@ -142,7 +142,7 @@ class ErrorProtocolTest {
   }
 
   @Test
-  void theMissingMigrationErrorKeepsThePhraseThatHandlerReloadSearchesFor() throws IOException {
+  void theErrorAboutAMissingMigrationKeepsTheWordingThatOtherCodeDependsOn() throws IOException {
     for (String file : List.of("Statement.java", "StatementFit.java", "HandlerReload.java")) {
       assertHasPhrase(
           file, "migrate the database", "HandlerReload looks for it in a finding's remedy");

@@ -20,8 +20,7 @@ class FirstQueryTest extends TwinboxTest {
   /** Runs eight transactions, as the driver switches to a server-side statement on the fifth. */
   @ParameterizedTest
   @ValueSource(strings = {"", "?preferQueryMode=simple", "?autosave=always", "?prepareThreshold=0"})
-  void theQueryThatBeginsATransactionIsCommittedOrRolledBackWithIt(String options)
-      throws SQLException {
+  void aQuerySentTogetherWithBeginIsPartOfTheTransaction(String options) throws SQLException {
     try (Connection connection = connect(options)) {
       for (int id = 1; id <= 8; id++) {
         insert.run(connection, ResultSet::next, "" + id);

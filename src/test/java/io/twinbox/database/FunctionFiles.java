@@ -100,9 +100,9 @@ final class FunctionFiles {
   }
 
   /**
-   * Returns the statements that give a migrated database the functions and views of a folder.
+   * Returns the SQL that updates a database's functions and views to match the files in a folder.
    *
-   * @param scratch a migrated database, which this method changes
+   * @param scratch a database with all existing migrations applied, which this method changes
    */
   static String changes(Path folder, DataSource scratch) throws IOException, SQLException {
     try (Connection connection = scratch.getConnection()) {

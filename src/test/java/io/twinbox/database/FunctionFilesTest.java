@@ -71,7 +71,7 @@ class FunctionFilesTest {
   }
 
   @Test
-  void aChangedDescriptionGeneratesOnlyACommentStatement() throws Exception {
+  void editingAViewsDescriptionGeneratesAMigrationThatOnlyUpdatesItsSqlComment() throws Exception {
     assertThat(migrationAfterReplacing("==== price", "==== price\n-- In cents."))
         .isEqualToIgnoringWhitespace("COMMENT ON VIEW price IS 'In cents.';");
   }

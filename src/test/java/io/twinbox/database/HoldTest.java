@@ -75,7 +75,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void workDoesNotResumeBrieflyBetweenTheEndOfARestoreAndAnOperatorsPause() {
+  void aPauseRequestedDuringARestoreTakesEffectBeforeAnyWorkResumes() {
     JdbcClient client = spy(JdbcClient.create(jdbc));
     Hold hold = new Hold(client, new RestoreCheck(null), new RestoreProperties(true, ""), "");
     Pause process = new Pause(client, "dispatch", TOPIC, hold, System::nanoTime);
@@ -98,7 +98,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void aRestoreStopsRetriesOfAMessageWhoseEventMayBeEmittedAgainWithANewId() {
+  void afterARestoreAFailingMessageWithoutAnEventKeyBecomesADeadLetter() {
     String id = "01a2c3fb-a820-7e9e-9ff3-5b283f56b6fe";
     jdbc.execute("INSERT INTO twinbox_restore VALUES (now() - interval '1 hour', now())");
     jdbc.update(
@@ -117,7 +117,7 @@ class HoldTest extends TwinboxTest {
   }
 
   @Test
-  void theBackupTimeIsUnknownIfARestoreIsDetectedOnlyByAMissingHeartbeat() {
+  void aLostHeartbeatPutsTheDatabaseOnHoldWithoutRecordingABackupTime() {
     process(true, "");
 
     assertThat(isHeldAfter(UUID.randomUUID(), "lost heartbeat")).isTrue();

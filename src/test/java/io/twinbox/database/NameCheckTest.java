@@ -49,7 +49,7 @@ class NameCheckTest extends TwinboxTest {
     "twinbox.consume.key, ledger, payload.id",
     "twinbox.consumer, " + SUBSCRIPTION_PATH + ", ledger-v2"
   })
-  void aSettingChangeThatMakesOldEventsLookNewBlocksStartupUntilAnOperatorAcceptsIt(
+  void aSettingChangeThatCouldDuplicateEventsBlocksStartupUntilAnOperatorAcceptsIt(
       String setting, String usedBy, String value) {
     check();
 
@@ -64,7 +64,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aRenamedConsumerCannotSwitchTopicsWhileTheOldTopicHasScheduledEvents() {
+  void renamingATopicIsRefusedWhileItHasScheduledEventsEvenIfItsConsumerIsRenamedToo() {
     String accept = "SELECT twinbox_accept_name(?, ?, ?, 'test')";
     check();
     jdbc.execute("SELECT outbox_schedule('orders', 'x', event_key => 'a', due_at => now())");
@@ -106,7 +106,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aRenamedTopicIsDetectedHoweverItsQuerySpellsTheTableName() throws IOException {
+  void aTopicThatReadsAnotherTopicsBigQueryTableIsRejectedAsAPossibleRename() throws IOException {
     produce("orders", "shop.orders");
     produce("refunds", "shop.refunds");
 
@@ -129,7 +129,7 @@ class NameCheckTest extends TwinboxTest {
   }
 
   @Test
-  void aNewTopicCannotStartUntilExistingTopicsHaveRecordedTheirSourceTables() throws IOException {
+  void aNewTopicCannotStartWhileItIsIndistinguishableFromARenamedTopic() throws IOException {
     produce("orders", "shop.orders");
     jdbc.execute("TRUNCATE produce_table");
     assertThatThrownBy(() -> produce("refunds", "shop.refunds"))

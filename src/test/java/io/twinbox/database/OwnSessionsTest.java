@@ -47,7 +47,7 @@ class OwnSessionsTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aCommitNeverTurnsIntoARollbackWhenPgBouncerSharesASession() throws Exception {
+  void aCommitThroughPgBouncerReportsSuccessOnlyIfTheDataWasSaved() throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session");
         Connection committing = ownSessions(pooler.url()).getConnection();
         Connection rollingBack = ownSessions(pooler.url()).getConnection()) {
@@ -91,7 +91,7 @@ class OwnSessionsTest extends TwinboxTest {
   void pgBouncerInTransactionModeIsRejectedWithAndWithoutRoundRobin(String order) throws Exception {
     try (PgBouncer pooler = new PgBouncer(databaseUrl, "session", order)) {
       DataSource database = ownSessions(pooler.url());
-      // Connect once, which leaves two idle server sessions in PgBouncer.
+      // Warm up PgBouncer's pool, so that it has two server sessions to choose from.
       database.getConnection().close();
       pooler.reload("transaction");
 

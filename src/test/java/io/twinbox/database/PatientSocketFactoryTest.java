@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("slow")
 class PatientSocketFactoryTest extends TwinboxTest {
 
-  /** The interval and timeout of liveness probes, long enough to outlast a stalled machine. */
+  /** The probe interval and timeout. They are long, so that a slow machine passes the test. */
   private static final int SECONDS = 5;
 
   private static String patience(int seconds) {

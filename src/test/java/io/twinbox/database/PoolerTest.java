@@ -76,7 +76,8 @@ class PoolerTest extends TwinboxTest {
 
   @Test
   @Tag("long")
-  void noEventIsLostWhenThePoolModeChangesTenTimes(CapturedOutput log) throws IOException {
+  void noEventIsLostWhenPgBouncerRepeatedlyChangesItsPoolMode(CapturedOutput log)
+      throws IOException {
     switchBackAndForth(10, log);
   }
 

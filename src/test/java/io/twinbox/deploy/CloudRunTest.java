@@ -74,8 +74,7 @@ class CloudRunTest {
   }
 
   @Test
-  void afterAddingCloudRunToAProjectOnlyItsBigQueryDatasetsRemainToBeConfigured()
-      throws IOException {
+  void aGeneratedCloudRunDeploymentLacksOnlyTheNamesOfItsBigQueryDatasets() throws IOException {
     FileSystemUtils.copyRecursively(Path.of("examples/billing"), project);
 
     run(0, "init DIR --cloud-run");

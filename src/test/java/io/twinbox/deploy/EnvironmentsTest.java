@@ -197,7 +197,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void twoExternalServicesNeedSeparateUrlVariables() throws IOException {
+  void theCheckCommandWarnsIfOneVariableSetsTheUrlsOfTwoExternalServices() throws IOException {
     addStaging();
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://mail.example.com\n");
@@ -212,7 +212,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void sharingAProviderUrlVariableIsAWarningOnlyForConsumersWithStricterRules() throws IOException {
+  void anEnvironmentVariableThatOverridesTheUrlOfSeveralConsumersIsReported() throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     assertThat(findings()).isEmpty();
@@ -248,7 +248,8 @@ class EnvironmentsTest {
   }
 
   @Test
-  void theCheckCommandSuggestsASeparateUrlVariableForEachConsumer() throws IOException {
+  void theCheckCommandSuggestsOneEnvironmentVariableForEachConsumersProviderUrl()
+      throws IOException {
     run(0, "add orders mail --project DIR");
     append("topics/orders/mail/topic.properties", "provider.url=https://provider.invalid\n");
     run(0, "add-environment staging --project DIR");
@@ -259,8 +260,7 @@ class EnvironmentsTest {
   }
 
   @Test
-  void aConsumerMissingFromOneEnvironmentIsReportedUnlessItsEntryIsCommentedOut()
-      throws IOException {
+  void aConsumerMissingFromOneEnvironmentsKustomizationIsReported() throws IOException {
     addStaging();
     edit(
         "deploy-staging/kustomization.yaml",

@@ -66,7 +66,7 @@ class GrantTest {
   }
 
   @Test
-  void grantSetsUpPermissionsForAFirstDeploymentANewConsumerAndTheNightlyJob() throws IOException {
+  void theGrantCommandGivesConsumersAndTheNightlyJobTheirDatabasePermissions() throws IOException {
     write("topics/business-tables.sql", "CREATE TABLE customer (id text PRIMARY KEY)");
     write("topics/sample-rows.sql", "INSERT INTO customer VALUES ('sample')");
     ShopCopy.edit(
@@ -101,7 +101,7 @@ class GrantTest {
   }
 
   @Test
-  void theGrantCommandCoversACloudRunServiceAndPodsAddedLater() {
+  void theGrantCommandWorksBeforeAndAfterACloudRunProjectAddsKubernetes() {
     project = project.resolve("served");
     run(0, "init DIR --cloud-run --topic=sales --google-project=shop-1");
     assertThat(run(1, CREATE)).contains("lacks these users: sales-migrate@shop-1.iam.");

@@ -123,7 +123,7 @@ class ReconcileRoleTest {
   }
 
   @Test
-  void theRoleCanExecuteOnlyTheExpectedSecurityDefinerFunctions() {
+  void theReconcileRoleCanExecuteOnlyTheExpectedSecurityDefinerFunctions() {
     assertThat(
             admin.queryForList(
                 """

@@ -92,7 +92,7 @@ class DatabaseFailureTest {
   }
 
   @Test
-  void aFailedStatementGetsNoAdviceAboutTheConnection() {
+  void anSqlErrorIsNotExplainedAsAConnectionProblem() {
     assertThat(explain(new SQLException("relation \"x\" does not exist", "42P01")))
         .isEqualTo("jdbc:postgresql://db/shop: relation \"x\" does not exist");
   }

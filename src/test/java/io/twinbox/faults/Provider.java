@@ -22,10 +22,7 @@ final class Provider implements AutoCloseable {
     REFUSAL,
     /** The provider charges, but responds slowly, sometimes after the caller's timeout. */
     SLOW,
-    /**
-     * The provider may or may not charge, and responds with 500. Every retry with the same
-     * idempotency key gets a 500 too.
-     */
+    /** Responds with 500 to a request and all its retries, but may still make the charge. */
     FINAL_ERROR,
     /** The provider may or may not charge, and responds with 502. */
     BAD_GATEWAY

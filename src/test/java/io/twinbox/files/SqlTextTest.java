@@ -112,7 +112,7 @@ class SqlTextTest {
   }
 
   @Test
-  void randomTextIsScannedWithoutErrorAndKeepsItsLength() {
+  void maskingSqlStringsAndCommentsKeepsTheLengthOfRandomInput() {
     for (int i = 0; i < STATEMENTS; i++) {
       String sql = tricky("") + tricky("") + tricky("");
       for (Dialect dialect : Dialect.values()) {

@@ -62,8 +62,7 @@ class FurtherRoutesTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void aRouteInAnotherFileJoinsTheHandlersTransactionAndAnUnusedRouteDoesNotRun()
-      throws IOException {
+  void aRouteThatTheHandlerCallsInAnotherFileJoinsTheHandlersTransaction() throws IOException {
     file("handle", "to: 'direct:store', validate: {simple: \"${bodyAs(String)} != 'bad'\"}");
     file("store", "enrich: {constant: 'direct:insert'}");
     topicFile(

@@ -52,7 +52,7 @@ class OneTransactionTest extends TwinboxTest {
 
   private ApplicationContext twinbox;
 
-  /** The number of rows that other sessions saw in the table effect when the handler returned. */
+  /** How many of the handler's rows were visible to other sessions when the handler returned. */
   private long effectsAfterHandler;
 
   @Override
@@ -142,7 +142,7 @@ class OneTransactionTest extends TwinboxTest {
         "POST, {to: \"sql:SELECT CAST('no cursor on purpose' AS refcursor)\"}",
         "{to: \"sql:INSERT INTO effect VALUES ('warns')?template.ignoreWarnings=false\"}"
       })
-  void aFailureAfterAStatementRollsItBack(String steps) throws Exception {
+  void aHandlersSqlChangesAreRolledBackIfALaterStepFails(String steps) throws Exception {
     handle(steps);
 
     assertThat(apply())
@@ -153,7 +153,7 @@ class OneTransactionTest extends TwinboxTest {
   }
 
   @Test
-  void aFailedConversionOfTheRoutesResultRollsBack() throws Exception {
+  void aHandlerIsRolledBackIfItsResultCannotBeConvertedToItsOutputType() throws Exception {
     load(
         "- route: {outputType: {urn: 'java:java.util.UUID'}, from: {uri: 'direct:handle', steps: [POST]}}");
 
@@ -170,7 +170,7 @@ class OneTransactionTest extends TwinboxTest {
   }
 
   @Test
-  void theSessionIsResetAfterTheCommit() throws Exception {
+  void aHandlersDatabaseSessionSettingsDoNotLeakToTheNextMessage() throws Exception {
     handle(
         "{to: \"sql:INSERT INTO effect VALUES (current_setting('TimeZone') || left(set_config('TimeZone', 'Antarctica/Troll', false), 0))\"}");
 

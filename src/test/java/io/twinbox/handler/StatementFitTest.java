@@ -56,8 +56,7 @@ class StatementFitTest extends TwinboxTest {
   }
 
   @Test
-  void noPermissionErrorIsReportedIfAccessDependsOnARoleOrTenantThatTheHandlerSets()
-      throws SQLException {
+  void theSqlCheckIgnoresPermissionsThatCanOnlyBeKnownAtRuntime() throws SQLException {
     jdbc.execute(
 """
 CREATE FUNCTION tenant() RETURNS text STABLE LANGUAGE plpgsql AS $$ BEGIN RAISE insufficient_privilege; END $$;

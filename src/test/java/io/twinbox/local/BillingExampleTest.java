@@ -99,7 +99,7 @@ class BillingExampleTest {
 
   @Test
   @Tag("slow")
-  void theLedgerBalancesAsTheReadmeShowsAlthoughUsageKeepsArriving() throws IOException {
+  void reconcilingTheBillingExamplePrintsTheTotalsThatItsReadmeShows() throws IOException {
     runUntilAtRest();
     String correction =
         """
@@ -175,7 +175,7 @@ class BillingExampleTest {
       mode = Mode.EXCLUDE,
       names = {"RANDOM_KEY", "CENT", "FORGOTTEN_FILTER"})
   @Tag("long")
-  void mistakesListedInTheReadmeAreDetectedByTheCommandThatItNames(BillingMistake mistake)
+  void theReadmeCorrectlySaysWhichCommandDetectsEachMistake(BillingMistake mistake)
       throws IOException {
     assertRowInReadme(mistake);
   }

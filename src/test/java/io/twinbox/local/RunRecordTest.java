@@ -70,7 +70,6 @@ class RunRecordTest {
     }
   }
 
-  /** Version 0.5.0 found {@code twinbox run} from any folder, and that must keep working. */
   @Test
   void aCommandOutsideAnyProjectConnectsToTheLocalInstanceIfOnlyOneIsRunning() throws IOException {
     Files.createDirectories(home.resolve("scripts"));
@@ -99,7 +98,7 @@ class RunRecordTest {
   }
 
   @Test
-  void ifAProjectHasSeveralRunsTheRunContainingTheCurrentFolderIsChosen() {
+  void aCommandConnectsToTheLocalInstanceThatRunsTheCurrentFolder() {
     assertThat(start("a/topics/x", "a", 1).isFirst()).isTrue();
     assertThat(start("a/topics/y", "a", 2).isFirst()).isFalse();
 

@@ -40,7 +40,7 @@ class SendEmailTest {
           /email        | 2 | "MessageID": "mail-1" | {"To": "a@example.com", "Subject": "<Hi>", "HtmlBody": "<p>A &amp; B"}
           /v3/mail/send | 2 | x-message-id=[mail-1] | {"personalizations": [{"to": [{"email": "a@example.com"}]}], "subject": "<Hi>", "content": [{"type": "text/html", "value": "<p>A &amp; B"}]}
           """)
-  void theFakeMailServiceShowsSentEmailsAndDeduplicatesOnlyIfTheImitatedApiDoes(
+  void theFakeMailServiceTreatsDuplicateRequestsLikeTheRealService(
       String path, int mails, String id, String mail) throws IOException, InterruptedException {
     try (LocalProvider provider = new LocalProvider(0)) {
       HttpClient client = HttpClient.newHttpClient();

@@ -89,7 +89,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
         FROM generate_series(1, 311) AS i, CAST(i <= 203 AS int) AS dead, CAST(? AS text) AS markup
         """,
         MARKUP);
-    // Make each stored message's id also another message's key, to test ambiguous ids.
+    // Create ambiguous ids: each number is both a stored message's id and a key in the inbox.
     jdbc.update("INSERT INTO transactional_inbox SELECT 'ledger', generate_series(1, 311)");
   }
 
@@ -243,8 +243,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
             .forEach(step -> steps.add("(ID: %s)".formatted(step.group(1))));
       }
     }
-    // The console does not show the route produce-ticks. This test sets twinbox.produce.interval,
-    // so Twinbox runs the route produce-schedule instead.
+    // The route produce-ticks does not run, because this test sets twinbox.produce.interval.
     steps.remove("(ID: produce-ticks-poll)");
     assertThat(steps).contains("(ID: dead-letter-call)");
     return steps;

@@ -177,7 +177,7 @@ class PersonalLoginTest extends TwinboxTest {
 
   @ParameterizedTest
   @CsvSource({"aud, invalid_id_token", "iss, invalid_id_token", "nonce, invalid_nonce"})
-  void aTokenThatIsNotMeantForThisLoginIsRefused(String claim, String error) {
+  void loginFailsIfAClaimOfTheIdTokenHasTheWrongValue(String claim, String error) {
     Map<String, Object> claims = new HashMap<>(verified(OPERATOR));
     claims.put(claim, "http://127.0.0.1/other");
 

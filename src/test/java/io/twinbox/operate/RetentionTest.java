@@ -114,7 +114,7 @@ class RetentionTest extends TwinboxTest {
 
   @Test
   @Tag("slow")
-  void sampleDataInAnExpiredReconcileResultIsErasedWithoutAnotherReconcileRun() {
+  void theExampleRowsInAReconcileResultAreErasedAfterTheRetentionPeriod() {
     jdbc.execute(
         """
         INSERT INTO reconcile_result

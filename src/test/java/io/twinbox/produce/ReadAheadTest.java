@@ -101,8 +101,7 @@ class ReadAheadTest {
     long returned = 0;
     while (returned < 500_000_000) {
       returned += pages.next().bytes();
-      // This limit is generous, because the fetched bytes include pages that ReadAhead threw away
-      // when the rows got larger.
+      // Allow a wide margin, because ReadAhead discards prefetched pages when rows get larger.
       assertThat(fetched[0] - returned).isLessThan(150_000_000);
     }
     assertThat(pages.next().rows()).hasSize(2);

@@ -135,7 +135,7 @@ class RowLimitTest extends ProduceFixture {
   }
 
   @Test
-  void aRunFailsIfTheQuerysLimitKeepsItFromReachingNewRows() {
+  void producingEventsFailsIfALimitClauseCutsOffAllNewRows() {
     rows(15);
     limit("%s ORDER BY watermark LIMIT 10");
     run();

@@ -84,7 +84,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aSecondTopicWithTheSameSourceEmitsAllItsRows() throws IOException {
+  void twoTopicsWithTheSameSourceNameHaveSeparateWatermarks() throws IOException {
     bigQuery.createTable("shop", "refunds", ProduceFixture.SCHEMA);
     bigQuery.append(
         "shop",
@@ -101,7 +101,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void renameDetectionResolvesPlaceholdersInTheTableNamesOfAQuery() throws IOException {
+  void aRenamedTopicIsDetectedEvenIfItsQueryTakesTheDatasetNameFromASetting() throws IOException {
     bigQuery.createTable("outlet", "orders", ProduceFixture.SCHEMA);
     addRows(0, 5, "2026-03-01T10:00:00Z");
     topicFile("query.sql", QUERY.replace("shop.", "{{dataset}}."));
@@ -115,7 +115,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void twoTopicsMayKeepSharingAQueryIfTheyDidSoBeforeTheUpgrade() {
+  void aTopicThatHasAlreadyRunMayKeepUsingTheSameQueryAsAnotherTopic() {
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute(
@@ -147,7 +147,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void aConsumerCanSwitchTopicsAfterDuplicateEventsAreErased() {
+  void aConsumerCannotSwitchTopicsUntilEventsThatItWouldApplyTwiceAreErased() {
     String key = "payload.id,attributes.outbox_id";
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consume.key', 'ledger', ?)",
@@ -172,7 +172,7 @@ class SeparateRunsTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void produceWorksWithoutPermissionForTemporaryTablesWhileWithinItsEventLimit(CapturedOutput log)
+  void theProduceJobNeedsTemporaryTablesOnlyIfItExceedsItsEventLimit(CapturedOutput log)
       throws IOException {
     jdbc.execute(Files.readString(Path.of("sql/roles/create-roles.sql")));
     jdbc.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
@@ -197,7 +197,7 @@ class SeparateRunsTest extends TwinboxTest {
   }
 
   @Test
-  void produceWorksWithASerializablePool() {
+  void producingEventsWorksAtTheSerializableIsolationLevel() {
     addRows(0, 1_000, "2026-03-01T10:00:00Z");
     // Slow down inserts, so that any transactions that produce runs in parallel overlap.
     jdbc.execute(

@@ -33,7 +33,7 @@ class ClosingStreamsTest {
   }
 
   @Test
-  void frequentStreamClosuresAreNotAFailureWhileResponsesArrive() {
+  void pubSubCountsAsHealthyWhileItRespondsEvenIfItOftenClosesItsStreams() {
     for (int i = 0; i < 100; i++) {
       streams.responded();
       close(1, 1);

@@ -48,7 +48,8 @@ class LoyaltySubscriberTest extends TwinboxTest {
   }
 
   @Test
-  void twoCopiesWithDifferentMessageIdsThatArriveTogetherAreAppliedOnce() throws SQLException {
+  void anEventThatIsPublishedTwiceIsAppliedOnceEvenIfBothCopiesArriveTogether()
+      throws SQLException {
     UUID id;
     try (Connection other = dataSource(databaseUrl).getConnection();
         Statement lock = other.createStatement()) {

@@ -7,11 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/**
- * The files of a project with three topics and four consumers. The consumer "ledger" uses the query
- * and handler of topics/invoices. The other three insert each payload into the table "applied". In
- * addition, "warehouse" emits to the topic "stock", and "payments" and "mail" call a service.
- */
+/** Writes a test project with three topics and four consumers. */
 public record SampleProject(Path root) {
 
   static final List<String> CONSUMERS =

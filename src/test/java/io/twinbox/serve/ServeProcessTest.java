@@ -201,8 +201,7 @@ class ServeProcessTest {
                         "key-of-PAYMENTS"))
             .ready();
     TwinboxProcess rest = serve("topics/invoices,topics/orders/payments").ready();
-    // Killing `serve` interrupts calls to the payment provider. The separate process that runs the
-    // same consumer must finish them.
+    // Kill `serve` during payment calls. The consumer's other process must finish them.
     underLoad(whole::kill9);
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
@@ -214,7 +213,7 @@ class ServeProcessTest {
 
   @Test
   @Tag("long")
-  void aFaultyVersionDoesNotBecomeReadyAndTheOldOneKeepsWorking(@TempDir Path next)
+  void aDeploymentWithBrokenSqlNeverBecomesReadyAndTheOldOneKeepsWorking(@TempDir Path next)
       throws Exception {
     serve("").ready();
     SampleProject.writeTo(next).write("stock/mail/apply.sql", "INSERT INTO missing VALUES (1)");

@@ -56,8 +56,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void anEnvironmentVariableWhosePrefixMatchesTwoFolderNamesAppliesToTheLongerName()
-      throws IOException {
+  void anEnvironmentVariableAppliesToTheFolderWithTheLongestMatchingPrefix() throws IOException {
     project.set("orders/eu", "twinbox.consumer=orders-eu");
     FolderSettings settings =
         new FolderSettings(folders(), Map.of("ORDERS_EU_PROVIDER_KEY", "secret"), Map.of());
@@ -122,8 +121,7 @@ class ServeSettingsTest {
   }
 
   @Test
-  void aRouteIsRejectedIfItReadsASharedEnvironmentVariableInsteadOfItsConsumersOwn()
-      throws IOException {
+  void aRouteMayNotReadAnEnvironmentVariableDirectlyIfItsConsumerOverridesIt() throws IOException {
     project.write(
         "stock/mail/call.camel.yaml",
         SampleProject.CALL.replace("properties:provider.key", "env.TOKEN"));
@@ -146,7 +144,7 @@ class ServeSettingsTest {
       LEDGER_SPRING_DATASOURCE_URL=other   | one database
       WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
       """)
-  void anInvalidEnvironmentVariableIsReportedEvenIfAnExcludedFolderIsBroken(
+  void aBrokenFolderThatIsNotServedDoesNotHideErrorsInEnvironmentVariables(
       String variable, String error) throws IOException {
     project.set("warehouse", "topic.name=warehouse");
     project.write("stock/mail/call.camel.yaml", SampleProject.CALL + "]");
@@ -200,7 +198,7 @@ class ServeSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"consumer", "topics/order", "topics/orders:publish", "topics"})
-  void excludingAnUnknownNameOrTheWholeProjectOnTheCommandLineIsRejected(String part) {
+  void theWithoutOptionRejectsUnknownNamesAndCannotExcludeTheWholeProject(String part) {
     assertThatThrownBy(() -> without(part)).hasMessageStartingWith("--without");
   }
 

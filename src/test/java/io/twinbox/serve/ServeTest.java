@@ -60,7 +60,7 @@ class ServeTest {
   }
 
   @Test
-  void onePortServesTheMetricsOfAllFoldersAndEachConsumerSendsItsOwnApiKey() throws Exception {
+  void consumersInOneProcessShareAMetricsPortButNotTheirApiKeys() throws Exception {
     services.order(1, 1);
     start();
     eventually().until(() -> services.count("applied") == 3);

@@ -117,8 +117,8 @@ final class Changes {
   }
 
   /**
-   * Repeats the cancellations and erasures that a database restore has undone. A message cannot be
-   * discarded again until it has been recovered, so pause its consumer, which might apply it first.
+   * Repeats the cancellations and erasures that a database restore has undone. Discards can only be
+   * repeated later, so it pauses their consumers to keep the messages from being applied.
    */
   void repeatDuringHold() {
     cancelledSinceBackup.forEach(
@@ -206,8 +206,8 @@ final class Changes {
     }
     world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
     for (Order order : world.model.orders) {
-      // Do not expect the BigQuery orders that are not in the outbox yet. After a source is
-      // renamed, `produce` skips rows from before the rename (docs/add-a-topic.md).
+      // Orders that are still only in BigQuery may never arrive, because `produce` skips rows from
+      // before the source was renamed (docs/add-a-topic.md).
       if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
         machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
       }
@@ -257,7 +257,7 @@ final class Changes {
       world.inOutbox("id IN (SELECT id FROM pubsub_outbox_done)").values().forEach(this::waive);
     } else {
       history += " --calls-from=" + world.now();
-      // Assume that the system which this consumer replaces has charged every order due so far.
+      // Expect no charges for the orders due so far: a legacy system is assumed to have made them.
       world.model.orders.stream()
           .map(Order::number)
           .filter(
@@ -268,8 +268,8 @@ final class Changes {
       world.earliestRow = world.now();
     }
     if (runHistory().exitCode() != 0) {
-      // `inbox-history` fails after a source is renamed, because the old source may still get late
-      // rows. Wait until it cannot, and then run the command that the error suggests.
+      // `inbox-history` refuses to run while a renamed source may still get late rows under its old
+      // name. So let time pass, and then run the command that the error suggests.
       world.pass(Duration.ofHours(2));
       billing.heartbeat();
       runHistory()

@@ -82,13 +82,13 @@ final class Database {
     jdbc.execute("CALL simulation.back_up('latest')");
   }
 
-  /** Restores the latest backup, as if into a new database if {@code isCopy} is true. */
+  /** Restores the latest backup. {@code isCopy} simulates restoring it into a new database. */
   void restore(boolean isCopy) {
     jdbc.execute("CALL simulation.restore('latest')");
     jdbc.update("UPDATE twinbox_database SET tables = 'of the old database' WHERE ?", isCopy);
   }
 
-  /** Opens a simulated pod's connection. Operator commands pass null for {@code wire}. */
+  /** Opens a connection for a simulated pod, or for the operator if {@code wire} is null. */
   Connection connect(Wire wire) throws SQLException {
     Deque<Session> idle = wire == null ? idleOfCommands : idleOfPods;
     Session session = idle.poll();
@@ -108,7 +108,7 @@ final class Database {
   private final class Session extends PgConnection {
     private final Deque<Session> idle;
 
-    /** The interceptor of this session's statements, or null while the session is idle. */
+    /** Intercepts this session's SQL statements. Null while the session is not in use. */
     private volatile Wire wire;
 
     Session(Properties properties, Deque<Session> idle) throws SQLException {

@@ -25,7 +25,7 @@ final class Exports {
     MIXED
   }
 
-  /** The flaw in the first CSV file that the operator gives to {@code call-settle}, or null. */
+  /** How to corrupt the first CSV file for {@code call-settle}, or null to leave it intact. */
   Flaw flaw;
 
   private final World world;
@@ -37,9 +37,8 @@ final class Exports {
   }
 
   /**
-   * Runs call-settle with a CSV export of the calls that the external service has acted on. Returns
-   * whether that settled all calls. {@code keys} are the idempotency keys of the calls made from
-   * {@code since} on, oldest first.
+   * Runs {@code call-settle} with a CSV file of past calls, and returns whether it succeeded.
+   * {@code keys} are the calls' idempotency keys, oldest first.
    */
   boolean settle(Pod consumer, String command, Instant since, List<String> keys) {
     List<String> complete = keys;

@@ -94,7 +94,6 @@ final class Failures {
     return !groups.isEmpty();
   }
 
-  /** Returns whether the order has been applied under another event id, or is about to be. */
   private boolean isCopy(Pod consumer, String key, int order) {
     String table = consumer == machines.ledger ? "booking" : "payment";
     Map<String, Integer> others =
@@ -131,8 +130,7 @@ final class Failures {
       } else if (name.equals("call-never-made") && seemsNeverMade(consumer, order)) {
         fitting.add(new Repair(consumer, command, () -> seemsNeverMade(consumer, order)));
       } else if (name.equals("call-same-account") && world.services.hasSameAccount(order)) {
-        // Prefer call-same-account to the other repairs, because it saves the operator from looking
-        // up the call at the external service.
+        // Prefer this repair, because the operator need not check the external service's records.
         operator.follow(new Repair(consumer, command, () -> world.services.hasSameAccount(order)));
         return;
       } else if (name.equals("call-answer") && done(consumer, order) > 0) {
@@ -144,7 +142,7 @@ final class Failures {
     }
   }
 
-  /** Tells Twinbox which charges and mails were already made before a database restore. */
+  /** After a restore, acts as the operator who tells Twinbox which external calls were made. */
   private void settleDoubts(Pod consumer, Map<String, Integer> calls, MatchResult advice) {
     Instant since = Instant.parse(advice.group(1));
     List<String> byKey =
@@ -181,8 +179,9 @@ final class Failures {
   }
 
   /**
-   * Returns whether the simulated operator thinks that no call was made for the order. The operator
-   * deliberately overlooks a mail that Twinbox knows was sent, to test that it is not sent again.
+   * Returns whether the simulated operator will report the order's call as never made. The report
+   * is sometimes wrong on purpose, to test that Twinbox does not resend a mail that it knows was
+   * sent.
    */
   private boolean seemsNeverMade(Pod consumer, int order) {
     boolean isConfirmed =

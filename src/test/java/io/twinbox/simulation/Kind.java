@@ -2,13 +2,10 @@ package io.twinbox.simulation;
 
 /** The kinds of simulation steps. Each kind is valid in any state, but may do nothing. */
 enum Kind {
-  // The first three kinds configure the whole simulation, wherever they appear among the steps.
+  // The next three constants are options for the whole simulation, rather than actions.
   TWO_DATABASES(Use.ONCE, 1),
   TAKEOVER(Use.ONCE, 1),
-  /**
-   * Makes the mail consumer schedule a reminder after each mail. Each reminder schedules the next,
-   * for half a year.
-   */
+  /** From this step on, each mail is followed by half a year of scheduled reminders. */
   REMINDERS(Use.ONCE, 1),
 
   ROW(Use.ORDER, 4),
@@ -62,7 +59,7 @@ enum Kind {
   /** Makes the first CSV file for {@code call-settle} empty, truncated or partly unrelated. */
   BAD_EXPORT(Use.SOMETIMES, 2),
   RECONCILE(Use.SOMETIMES, 1),
-  /** The operator saves the next repair commands for the step RUN_OLD_REPAIR to run later. */
+  /** The operator postpones the next repairs. RUN_OLD_REPAIR runs them later. */
   PUT_OFF(Use.SOMETIMES, 2),
   /** The operator runs a postponed repair, or repeats an earlier repair. */
   RUN_OLD_REPAIR(Use.SOMETIMES, 3),
@@ -76,7 +73,7 @@ enum Kind {
   RENAME_SOURCE(Use.ONCE, 1),
   /** Adds the consumer "billing" to the running simulation, with the topic's past events. */
   ADD_BILLING(Use.ONCE, 1),
-  /** Adds the consumer named "ledger", which does not receive the topic's past events. */
+  /** Adds the consumer "ledger" during the simulation, without importing past events. */
   ADD_LEDGER(Use.ONCE, 1),
   BACK_UP(Use.PAIRED, 0),
   RESTORE(Use.PAIRED, 0),
@@ -84,7 +81,7 @@ enum Kind {
 
   enum Use {
     ALWAYS,
-    /** Marks the kinds of steps that place an order. Every seed enables at least one such kind. */
+    /** The step places an order. Every simulation enables at least one kind of step that does. */
     ORDER,
     SOMETIMES,
     ONCE,
@@ -94,7 +91,7 @@ enum Kind {
   final Use use;
   final int weight;
 
-  /** The log text for a simulated crash or failed request. It is null for other kinds of steps. */
+  /** What to log for this step if it simulates a crash or a failed request, and otherwise null. */
   final String words;
 
   Kind(Use use, int weight) {

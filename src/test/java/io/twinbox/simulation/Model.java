@@ -41,7 +41,7 @@ final class Model {
   /** An order in the simulated shop. Its {@code orderingKey} may be null. */
   record Order(int number, Origin origin, Instant at, String orderingKey) {
 
-    /** Returns the order's scheduling delay. It is fixed, so a restore does not change it. */
+    /** The delay is not random, so that an order placed again after a restore gets the same one. */
     Duration delay() {
       return Duration.ofMinutes(
           origin == Origin.SCHEDULE ? Run.pick(List.of(0, 1, 100, 4000), number) : 0);
@@ -51,7 +51,7 @@ final class Model {
   enum Effect {
     BOOKING("ledger"),
     CHARGE("billing"),
-    /** The row in which the consumer billing records a charge. */
+    /** A database row that records a charge. */
     PAYMENT("billing"),
     MAIL_TO_CUSTOMER("mail"),
     MAIL_TO_SELLER("mail");
@@ -74,10 +74,7 @@ final class Model {
 
   static final String DROPPED = "was cancelled, discarded or erased";
 
-  /**
-   * The days between one reminder mail and the next. Reminders are numbered in steps of 1000: those
-   * of order 7 are 1007, 2007 and so on.
-   */
+  /** The days between reminder mails. An order's nth reminder has the id order + 1000 * n. */
   static final List<Integer> REMINDER_DAYS = List.of(1, 1, 30, 60, 90, 1);
 
   boolean hasReminders;
@@ -88,12 +85,11 @@ final class Model {
   private final Set<Integer> notForLedger = new HashSet<>();
   private final Map<Outcome, String> forbidden = new HashMap<>();
 
-  /** {@code count} tells how often an effect, such as a charge, has happened for an order. */
   Model(ToIntBiFunction<Effect, Integer> count) {
     this.count = count;
   }
 
-  /** Fails the simulation if the consumer causes a new booking, charge or mail for this order. */
+  /** Records that the consumer must not book, charge or mail this order from now on. */
   void forbid(String consumer, int order, String why) {
     excuse(consumer, order);
     for (Effect effect : Effect.values()) {
@@ -118,7 +114,7 @@ final class Model {
     }
   }
 
-  /** Makes it optional for the consumer to apply the order. */
+  /** Lets the simulation pass even if this consumer never applies this order. */
   void excuse(String consumer, int order) {
     excused.add(new Case(consumer, order));
   }
@@ -128,16 +124,13 @@ final class Model {
     notForLedger.add(order);
   }
 
-  /**
-   * Allows the operator to book the order by hand. That bypasses the ledger's handler, so no
-   * receipt mail is expected.
-   */
+  /** Allows a manual booking of the order. No mail is expected, because no handler runs. */
   void correct(int order) {
     forbidden.remove(new Outcome(Effect.BOOKING, order));
     excuse("mail", order);
   }
 
-  /** Allows an order's effects again, because a restore has undone its discard or erasure. */
+  /** Lets the consumer apply a discarded or erased order, because a restore has brought it back. */
   void allow(String consumer, int order) {
     forbidden
         .entrySet()
@@ -168,8 +161,8 @@ final class Model {
   }
 
   /**
-   * Fails if Twinbox blocks an order's last reminder as a possible duplicate after a restore. That
-   * reminder is due months after the restore, so it cannot have been sent before it.
+   * Fails if Twinbox suspects an order's last reminder of being a duplicate. That reminder is due
+   * months after any restore, so it cannot have been sent already.
    */
   void checkDoubt(int number) {
     if (number / 1000 == REMINDER_DAYS.size()) {
@@ -228,15 +221,15 @@ final class Model {
   }
 
   /**
-   * Checks a result of reconcile against the ledger's actual bookings.
+   * Checks that the result of {@code reconcile} agrees with what the ledger really contains.
    *
-   * @param isDefaultSpan false if the operator has chosen the start of the time range
-   * @param onlyWaits tests whether an unbooked order is merely waiting to be delivered
+   * @param isDefaultSpan whether {@code reconcile} ran without {@code --from}
+   * @param onlyWaits tests whether an order is missing only because it is still being delivered
    */
   void checkVerdict(
       String verdict, Instant since, Instant until, boolean isDefaultSpan, IntPredicate onlyWaits) {
-    // By default, reconcile ignores orders from before the ledger consumer was added. But once
-    // inbox-restore has given the ledger some of those orders, it may report the rest as missing.
+    // By default, `reconcile` ignores orders that are older than the ledger consumer. It may report
+    // them as missing only if the ledger has received some of them, through `inbox-restore`.
     boolean pastCounts =
         !isDefaultSpan
             || (verdict.equals("different")

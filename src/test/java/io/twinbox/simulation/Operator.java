@@ -23,7 +23,7 @@ final class Operator {
 
   static final String COMMIT = " --reason=simulation --yes";
 
-  /** A repair command, which runs only while its premise ("this call was never made") is true. */
+  /** A repair command. {@code isTrue} checks that the reason for running it still holds. */
   record Repair(Pod where, String command, BooleanSupplier isTrue) {}
 
   boolean putsOff;
@@ -46,10 +46,7 @@ final class Operator {
     return terminal.run(where, command, world.now());
   }
 
-  /**
-   * Returns whether any database has rows that match {@code rows}, an SQL FROM clause. The operator
-   * treats this as an alert, and runs slow commands only if there is something to find.
-   */
+  /** Returns whether the FROM clause finds a row in any database. Used to skip slow commands. */
   boolean hasAlert(String rows) {
     return machines.databases().stream()
         .anyMatch(database -> !database.jdbc.queryForList("SELECT FROM " + rows).isEmpty());
@@ -85,7 +82,6 @@ final class Operator {
         .sum();
   }
 
-  /** Runs or postpones a repair, and remembers it so that a later step can repeat it. */
   void repair(Pod where, String command) {
     follow(new Repair(where, command, () -> true));
   }
@@ -176,7 +172,7 @@ final class Operator {
   }
 
   private void reconcile(Pod pod, String span) {
-    // With two databases, omit reconcile's FOLDER argument, which supports only one database.
+    // Passing a folder to `reconcile` works only if outbox and inbox share a database.
     boolean alone = machines.hasTwoDatabases() && pod != machines.mail;
     String from = span.isEmpty() && alone ? " --from=2026-02-01" : span;
     Path csv = machines.topics.resolve("differences.csv");
@@ -201,8 +197,8 @@ final class Operator {
       if (state.path("repair").isTextual()) {
         repair(pod, command + (command.contains(" backfill ") ? "" : " --yes"));
       } else if (state.path("state").asText().equals("lost")) {
-        // Republishing these lost events also sends them to consumers that were added later, so
-        // `reconcile` leaves the decision to the operator. The simulated one always republishes.
+        // Republish the lost events. `reconcile` suggests no command for them, because they would
+        // also reach consumers that were added later.
         for (JsonNode name : state.path("names")) {
           run(pod, "outbox-republish --ids=" + name.asText() + COMMIT);
         }

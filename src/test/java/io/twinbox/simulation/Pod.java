@@ -58,10 +58,10 @@ final class Pod implements AutoCloseable {
   /** Intercepts the SQL statements of the pod's routes, and may call {@link #crash}. */
   volatile Database.Wire wire = sql -> {};
 
-  /** Publishes claimed events, and returns the parameters of settle.sql. */
+  /** Stands in for publishing a batch to Pub/Sub, and returns the outcome as SQL parameters. */
   volatile Function<List<?>, Map<String, Object>> publisher;
 
-  /** Whether the pod must write a heartbeat, because time has passed or a command has run. */
+  /** Whether the simulation has to make this pod write a new heartbeat. */
   boolean heartbeatIsDue;
 
   private final ConfigurableApplicationContext beans;
@@ -165,8 +165,7 @@ final class Pod implements AutoCloseable {
       for (Pause pause : pauses()) {
         pause.refresh();
         if (!pause.allowsWork()) {
-          // The first refresh only noticed the pause. A second one reports to the database that
-          // this process has paused.
+          // Refresh again to confirm the pause in the database. The first refresh only read it.
           pause.refresh();
         }
       }

@@ -194,7 +194,7 @@ final class Restores {
   private void bringBack(MatchResult commands) {
     Pod consumer = world.consumer(commands.group(1));
     consumer.heartbeat();
-    // A command with --consumer must work in any folder, so run it in the ledger's folder.
+    // Test that a command with --consumer also works from another consumer's folder.
     Pod where = commands.group(2).contains("--consumer=") ? machines.ledger : consumer;
     operator.run(where, commands.group(2));
     changes.discardAgain(consumer);
@@ -213,8 +213,7 @@ final class Restores {
     } else if (task == Task.REPEAT_REPAIRS) {
       changes.forgetRepairs();
     } else if (task == Task.END_HOLD) {
-      // The operator forgot the command restore, so Twinbox is still not processing events. The
-      // command overview shows this, and the operator then runs the forgotten step.
+      // The operator cannot forget the command `restore` for long, as nothing works without it.
       world.flow();
       forgotten = null;
       tasks.addFirst(task);
@@ -241,7 +240,7 @@ final class Restores {
         printed += result.out();
         return;
       }
-      // `restore` may have failed because it needs `produce` to run first.
+      // Run `produce` before retrying, because `restore` can refuse to finish until it has run.
       world.produce();
     }
     throw new Model.Violation("Endless hold", "restore keeps failing");

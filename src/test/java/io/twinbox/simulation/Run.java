@@ -13,8 +13,8 @@ import java.util.List;
 final class Run {
 
   /**
-   * How many rounds of repairs the end of a simulation allows per order. Failed messages may need a
-   * round each, because one holds back the later messages with the same ordering key.
+   * Limits, per order, how often the simulated operator tries to repair the remaining failures. One
+   * pass is not enough, because a repair can unblock the next message, which may fail too.
    */
   private static final int ROUNDS_PER_ORDER = 4;
 
@@ -205,12 +205,11 @@ final class Run {
       world.pass(Duration.ofMinutes(20));
       machines.consumers.forEach(Pod::wake);
       world.flow();
-      // Advancing the clock leaves a gap in the heartbeats, so the consumers look as if they had
-      // just come back from an outage. Clear that mark, or reconcile would allow them time to catch
-      // up.
+      // The clock jump looks like a consumer outage. Erase the record of that outage, or
+      // `reconcile` would wait for the consumers to catch up.
       machines.inbox.jdbc.update("UPDATE transactional_inbox_consumer SET returned_at = NULL");
       world.check();
-      // Start with the second repair that Twinbox suggests, so that riskier ones are tested too.
+      // Twinbox suggests several repairs for a failure. Add 1 to test the riskier ones too.
       boolean foundFailures = failures.settle(round + 1);
       if (isScheduled || operator.hasAlert(SCHEDULED)) {
         continue;

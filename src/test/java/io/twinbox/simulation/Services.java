@@ -40,7 +40,7 @@ final class Services implements HttpHandler {
 
   private final Multimap<Integer, String> accounts = HashMultimap.create();
 
-  /** Orders whose second mail was requested, so Twinbox must know that the first was sent. */
+  /** Orders whose first mail Twinbox knows was sent, since it went on to request the second. */
   final Set<Integer> confirmedMails = new HashSet<>();
 
   Services(World world) {

@@ -83,7 +83,7 @@ class SimulationTest {
   }
 
   @Test
-  void replayingAllDeadLettersDoesNotRepeatACallWhoseIdempotencyKeyWasLostInARestore() {
+  void replayingAllDeadLettersAfterARestoreDoesNotDuplicateAnExternalCall() {
     assertHolds(
         "EVENT FLOW BACK_UP BAD_REQUEST EVENT FLOW SETTLE_FAILURES:1 FLOW RESTORE REPLAY_ALL:1 FLOW");
   }
@@ -100,7 +100,7 @@ class SimulationTest {
   }
 
   @Test
-  void pastEventsOfARenamedSourceCanBeImportedByFollowingTheErrorsAdvice() {
+  void aNewConsumerCanImportPastEventsAfterTheirSourceWasRenamed() {
     assertHolds("ROW RENAME_SOURCE ADD_BILLING:1");
   }
 
@@ -134,12 +134,12 @@ class SimulationTest {
   }
 
   @Test
-  void newEventsStillCallTheServiceIfPastEventsAreReimportedAfterARestore() {
+  void importingPastEventsAgainAfterARestoreDoesNotSkipTheCallsOfNewEvents() {
     assertHolds("TWO_DATABASES BACK_UP EVENT_WITHOUT_KEY ADD_BILLING RESTORE:316 PUBLISH");
   }
 
   @Test
-  void theReconcileCommandPrintsNoDeadLetterIdThatCouldBeMistakenForAnEventKey() {
+  void idsThatTheReconcileCommandPrintsForDeadLettersCannotBeMistakenForEventKeys() {
     assertHolds("TWO_DATABASES BREAK_HANDLER ROW EVENT EVENT FLOW RECONCILE FLOW RECONCILE");
   }
 
@@ -155,7 +155,7 @@ class SimulationTest {
   }
 
   @Test
-  void aCallRetriedAfterTheBackupIsNotRepeatedAfterTheRestore() {
+  void aRestoreDoesNotRepeatACallThatAnOperatorRetriedAfterTheBackupWasTaken() {
     assertHolds("EVENT FLOW BAD_REQUEST EVENT FLOW BACK_UP SETTLE_FAILURES:1 FLOW RESTORE HASTE");
   }
 

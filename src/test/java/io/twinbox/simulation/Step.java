@@ -11,7 +11,7 @@ record Step(Kind kind, int choice) {
 
   private static final int STEPS = 40;
 
-  /** The number of possible choices. It has many divisors, so that picking by modulo is even. */
+  /** The range of a step's random number. With many divisors, {@code number % n} is unbiased. */
   private static final int CHOICES = 720;
 
   /**
@@ -40,8 +40,8 @@ record Step(Kind kind, int choice) {
       steps.add(backup, new Step(Kind.BACK_UP, 0));
     }
     if (random.nextBoolean()) {
-      // Process one order before any backup. The command `restore` offers to repeat a consumer's
-      // calls only if the backup shows it as active, which random steps alone rarely achieve.
+      // Process an order before the backup. Random steps rarely do, and `restore` offers to repeat
+      // calls only for consumers that were active before the backup.
       steps.addAll(0, parse("EVENT FLOW"));
     }
     return steps;

@@ -9,7 +9,7 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 
-/** A JDBC driver that connects to whichever outbox or inbox database the current seed uses. */
+/** A JDBC driver that connects to the outbox or inbox database of the current simulation. */
 public final class Switchboard implements Driver {
 
   interface Line {

@@ -91,8 +91,8 @@ final class World {
   }
 
   /**
-   * Advances the simulated clock, and lets the pods write heartbeats. Skips consumers with a
-   * backlog, because a heartbeat would claim that they ran all that time without processing it.
+   * Advances the simulated clock. Pods with a backlog write no heartbeat, because they would appear
+   * to have been running without making progress.
    */
   void pass(Duration time) {
     now = now.plus(time);

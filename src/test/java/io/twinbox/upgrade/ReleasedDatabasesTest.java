@@ -114,8 +114,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     assertThat(jdbc.queryForList("SELECT id FROM inbox_dead ORDER BY 1", Long.class))
         .isEqualTo(dead);
     assertThat(count("twinbox_audit")).isEqualTo(repairs);
-    // In each old version's database, a BigQuery row changed after its event was emitted. The
-    // upgrade must mark that change as accepted, so that it raises no alert.
+    // Each old database records a BigQuery row that changed after it was emitted. Such an old
+    // change must not raise an alert after the upgrade.
     assertThat(
             jdbc.queryForList(
                 "SELECT accepted_hash = payload_hash FROM produce_changed", Boolean.class))
@@ -351,7 +351,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @Test
-  void processesRefuseTheTablesOfTheFirstVersionUntilTheMigrationJobHasRun() throws Exception {
+  void startupFailsOnADatabaseFromTheFirstReleaseUntilItHasBeenMigrated() throws Exception {
     restore("24832b8");
 
     for (String migrations : List.of("run", "wait")) {

@@ -36,7 +36,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   private static final String LAST_RELEASE = "847d666";
 
-  /** The number of invoices that the test keeps emitted but not yet charged. */
+  /** The test stops emitting invoices while this many are waiting to be charged. */
   private static final int BACKLOG = 200;
 
   /** Caps the emitted invoices, so that the load does not occupy both CPUs while a pod starts. */

@@ -116,7 +116,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
-  void theMigrationJobRepairsLostPermissionsAndAdaptsToARenamedSchema() {
+  void theMigrationJobResetsThePermissionsAndSearchPathsOfSqlFunctions() {
     jdbc.execute(
         "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO PUBLIC; ALTER SCHEMA public RENAME TO moved");
     databaseUrl += "?currentSchema=moved";
@@ -137,7 +137,7 @@ class SchemaTest extends TwinboxTest {
   }
 
   @Test
-  void inReplicaModeOutboxPutStillQueuesAnEventButAPlainInsertDoesNot() {
+  void outboxPutQueuesAnEventEvenIfTheSessionReplicationRoleIsReplica() {
     jdbc.execute(
         """
         SET session_replication_role = replica;

@@ -62,7 +62,7 @@ public record Destination(Path folder, String setting, String value) {
             || all.stream().anyMatch(other -> other.setting.equals(setting) && !equals(other)));
   }
 
-  /** Returns the environment variable in the value, or else the one named after the setting. */
+  /** Returns the name of the environment variable that supplies this setting's value. */
   public String variable() {
     Matcher reference = REFERENCE.matcher(value);
     return SettingNames.variable(reference.find() ? reference.group(1) : setting);

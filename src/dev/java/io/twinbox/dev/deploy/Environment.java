@@ -49,7 +49,7 @@ public record Environment(Path dir) {
     return !hasCloudRun() || Files.exists(dir.resolve(Kustomization.FILE));
   }
 
-  /** Returns the topic or consumer whose account owns the tables and runs the Cloud Run service. */
+  /** Returns migrate_with from main.tf, which selects the service account that owns the tables. */
   public String migrateWith() {
     Path file = dir.resolve("main.tf");
     Matcher key = Pattern.compile("migrate_with *= *\"([\\w-]+)\"").matcher(withoutComments(file));
@@ -60,11 +60,7 @@ public record Environment(Path dir) {
     return key.group(1);
   }
 
-  /**
-   * Returns the other environments that deploy at least one of the same topics or consumers, as
-   * staging and production do. A deployment with none in common is left out, because it is a
-   * different part of the system and not a second copy of it.
-   */
+  /** Returns the other environments that share at least one topic or consumer with this one. */
   List<Environment> others() {
     return in(Folders.above(dir)).stream()
         .filter(other -> !Folders.absolute(other.dir).equals(Folders.absolute(dir)))

@@ -78,9 +78,8 @@ public final class EnvironmentCheck {
   }
 
   /**
-   * Warns of a kustomize overlay that builds on an existing environment, but sets another Google
-   * project. It would still use the existing environment's service accounts and image, because
-   * kustomize fills those in before it applies the overlay.
+   * Warns if a kustomize overlay copies an environment into another Google project. The copy would
+   * still use the original's service accounts and image.
    */
   private void findOverlays(Path dir, List<Environment> all, int depth) {
     Path file = dir.resolve(Kustomization.FILE);
@@ -126,7 +125,7 @@ public final class EnvironmentCheck {
                 .filter(name -> !other.variables().get(name).isEmpty())
                 .forEach(missing::add));
     missing.removeIf(name -> !variables.getOrDefault(name, "").isEmpty());
-    // Do not ask the user to set a variable that would override the URLs of several services.
+    // Do not suggest a URL variable that several services share, as all would get the same URL.
     destinations.stream()
         .filter(used -> used.isSharedAmong(destinations))
         .forEach(used -> missing.remove(used.variable()));
@@ -204,8 +203,8 @@ public final class EnvironmentCheck {
     for (Path query : Destination.queries(folder)) {
       String sql = TopicFile.read(query).replaceAll("\\{\\{[\\w.-]+}}", "SETTING");
       for (TableName table : new QueryTables(sql).all()) {
-        // Warn only if the query hard-codes the Google project id. An id from a placeholder appears
-        // here as SETTING, which this lower-case pattern does not match.
+        // Warn only of a hard-coded Google project id. Placeholders were replaced above with
+        // upper-case text, so they do not match.
         if (table.project().matches("(?!bigquery-public-data)[a-z0-9.-]+")
             && !table.dataset().equalsIgnoreCase("INFORMATION_SCHEMA")) {
           warn(
@@ -263,7 +262,7 @@ public final class EnvironmentCheck {
     same.entrySet().retainAll(other.variables().entrySet());
     for (String name :
         List.of(Environment.PROJECT, "CLOUD_SQL_INSTANCE", "SPRING_DATASOURCE_URL")) {
-      // Equal localhost URLs are fine, because each pod has its own Cloud SQL proxy.
+      // Two environments may share a localhost URL, as it leads to each pod's own Cloud SQL proxy.
       if (same.containsKey(name) && !same.get(name).matches(".*//(127\\.0\\.0\\.1|localhost).*")) {
         warn(
             one.dir().resolve("environment.properties"),

@@ -104,9 +104,9 @@ public record Templates(
   }
 
   /**
-   * Adds the setting for the query's start time to topic.properties, for the user to fill in. Also
-   * adds twinbox.edition if it is missing. Without that setting, the start time is optional, and
-   * the query would read all rows since 1970.
+   * Adds the query's start time to topic.properties, for the user to fill in. Also sets
+   * twinbox.edition, which makes the start time mandatory, so that the query does not read all rows
+   * since 1970.
    */
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");

@@ -136,11 +136,8 @@ final class CsvFile {
   }
 
   /**
-   * Returns whether a CSV line is a spreadsheet's totals row, and not data.
-   *
-   * <p>A totals row has a label such as "Total", followed only by numbers. A customer could be
-   * named Total too, so one more sign is required: the line leaves a column empty that all other
-   * lines fill, or it contains their sum. The last line needs no label if it shows both signs.
+   * Returns whether a CSV line is a spreadsheet's totals row. The label "Total" is not enough to
+   * tell, because it could be a customer's name. So this also looks for sums and empty cells.
    */
   private static boolean isTotal(
       CSVRecord record, List<JsonNode> order, Collection<CSVRecord> all) {

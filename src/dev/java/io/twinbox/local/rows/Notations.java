@@ -86,7 +86,7 @@ record Notations(Path file, char separator) {
         "Write dates such as 2026-12-31, and times such as 2026-12-31 23:59:00.");
   }
 
-  /** Converts the cells with whichever of the two parsers returns non-null for all of them. */
+  /** Parses cells that may be in either of two formats. All cells must use the same format. */
   private void convert(
       List<Cell> cells, Function<Cell, String> one, Function<Cell, String> other, String remedy) {
     List<Function<Cell, String>> fitting = new ArrayList<>(List.of(one, other));

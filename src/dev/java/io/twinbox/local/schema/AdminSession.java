@@ -119,8 +119,8 @@ public final class AdminSession implements AutoCloseable {
   }
 
   /**
-   * Runs a business-tables.sql, which may only add empty tables. The file is skipped if it adds
-   * nothing, or would drop, empty or recreate a table. If it writes rows, this method throws.
+   * Creates the tables of a business-tables.sql. Skips the file if it adds nothing, or would drop
+   * or empty an existing table. Throws if the file writes rows.
    */
   public String createTables(Path file) throws SQLException {
     Set<String> before = objects();

@@ -142,7 +142,7 @@ final class Loader {
       session = connection;
       execute(together ? "BEGIN" : "");
       steps.forEach(this::runAdapted);
-      // A deferred constraint can fail the COMMIT, so report its error at the last statement.
+      // If COMMIT fails on a deferred constraint, report the position of the last statement.
       runAdapted(steps.get(steps.size() - 1).with("COMMIT"));
       return;
     } catch (RejectedException e) {
@@ -218,7 +218,7 @@ final class Loader {
     return name.find() ? name.group(1) : null;
   }
 
-  /** Runs a statement, and rolls it back if it fails or changes a shared server's global state. */
+  /** Runs a statement. On a shared server, rejects one that has effects outside this database. */
   private void runIsolated(Step step) throws SQLException {
     if (server.isShared() && step.is(IRREVERSIBLE)) {
       throw refusal(step);
@@ -256,10 +256,6 @@ final class Loader {
     return (server.isShared() ? query(SERVER_STATE) : " ").split(" ", 2);
   }
 
-  /**
-   * Returns the error for a statement that may change the whole server, not just this database. If
-   * the statement has already run, it is rolled back when the session closes.
-   */
   private static UnsupportedException refusal(Step step) {
     return new UnsupportedException(
         step.at(0)

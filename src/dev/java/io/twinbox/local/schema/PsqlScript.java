@@ -86,7 +86,7 @@ final class PsqlScript {
     files.forEach(this::add);
   }
 
-  /** Parses a file unless already included. Returns one list of statements per session. */
+  /** Parses a file into statements, grouped by session, unless another script included it. */
   List<List<Step>> add(Path file) {
     int first = sessions.size();
     if (!includedBy.containsKey(Folders.absolute(file))) {
@@ -164,10 +164,7 @@ final class PsqlScript {
     private int line = 1;
     private int firstLine;
 
-    /**
-     * These two fields count open parentheses and, only in a routine, open BEGIN and CASE blocks. A
-     * semicolon inside them does not end the statement.
-     */
+    /** The number of open parentheses. A semicolon inside them does not end the statement. */
     private int depth;
 
     private int blocks;

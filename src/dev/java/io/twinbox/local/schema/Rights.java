@@ -45,7 +45,7 @@ final class Rights {
   private final String role;
   private final Consumer<Object> warnings;
 
-  /** Missing permissions are granted to later tests, so that each is reported only once. */
+  /** The missing permissions reported so far. Later tests get them, to avoid repeated warnings. */
   private final List<Right> reported = new ArrayList<>();
 
   private Rights(Path file, String role, Consumer<Object> warnings) {
@@ -172,7 +172,7 @@ final class Rights {
     private final Function<String, String> work;
     private final List<Right> added = new ArrayList<>();
 
-    /** Takes {@code work}, which runs SQL as a given role and returns the error text or "". */
+    /** {@code work} runs the SQL under test as a given role, and returns its error or "". */
     Search(JdbcTemplate session, Function<String, String> work) {
       this.session = session;
       this.work = work;

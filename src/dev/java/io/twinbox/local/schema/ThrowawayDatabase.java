@@ -21,9 +21,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 public final class ThrowawayDatabase implements TestDatabase {
 
   /**
-   * Matches SET statements for the time zone, a custom setting or a non-default search path. If
-   * business-tables.sql has such a statement, it also applies while the commands {@code check} and
-   * {@code test} run. This keeps the behaviour of Twinbox 0.5.0.
+   * Matches the SET statements in business-tables.sql that stay in effect during {@code twinbox
+   * check} and {@code twinbox test}, for compatibility with version 0.5.0.
    */
   private static final Pattern SETTING =
       PsqlScript.pattern(

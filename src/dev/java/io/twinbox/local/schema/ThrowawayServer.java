@@ -155,8 +155,8 @@ public final class ThrowawayServer implements AutoCloseable {
     }
     isClosed = true;
     try {
-      // Disconnect before cleaning up. If two runs end together, at least one of them then sees
-      // that it is the last, and drops the shared roles.
+      // Only the last connected run drops the shared roles. Disconnect first, or two runs that end
+      // together could each leave that job to the other.
       livenessConnection.close();
       if (isShared) {
         dropLeftovers(true);

@@ -1,5 +1,5 @@
--- Returns the permissions that the role lacks on the objects that an error message names. Also checks the schemas on the search path, because
--- their tables are invisible without USAGE. The order matters, because the caller prefers later rows if several permissions would fix the error.
+-- Lists the missing permissions that could explain an SQL error. If several would fix it, the caller suggests the one listed last.
+-- Schemas on the search path are always checked, because their tables are invisible without the permission USAGE.
 WITH words AS (
   SELECT ' ' || regexp_replace(:error, '\W+', ' ', 'g') || ' ' AS text
 ),
@@ -29,8 +29,7 @@ rights (name, object, privilege, is_held, rank) AS (
   WHERE oid >= 16384
 )
 SELECT privilege, object,
-       -- True for a missing permission on one of Twinbox's own functions. Handlers lack such a permission on purpose, because the
-       -- function is meant for operators or for other Twinbox processes.
+       -- True if the denied function is one of Twinbox's own, which handlers are deliberately not allowed to run.
        privilege = 'EXECUTE' AND position(quote_literal(name) IN :roles_script) > 0 AS is_repair
 FROM rights, words
 WHERE NOT is_held AND strpos(text, ' ' || btrim(regexp_replace(name, '\W+', ' ', 'g')) || ' ') > 0

@@ -1,7 +1,6 @@
--- Detects whether a statement changed server-wide objects, such as roles. The caller compares the results from before and after
--- it. Returns the number of rows that this session has written to the server-wide catalogs, and a hash of those catalogs. The
--- hash leaves out the throwaway database and roles. Both values must differ for a change to count. If only one does, the change
--- concerns a throwaway object, or another session made it.
+-- Detects whether a statement changed server-wide objects, such as roles. Run it before and after the statement. Both of these must differ.
+-- - the number of this session's writes to server-wide catalogs, which rules out changes by other sessions
+-- - a hash of those catalogs, which ignores Twinbox's throwaway database and roles
 WITH written AS (
   SELECT relname, pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid) + pg_stat_get_xact_tuples_deleted(oid) AS n
   FROM pg_class

@@ -61,8 +61,7 @@ public final class BindingCheck {
 
   private static Map<Class<?>, String> findSettingsClasses() {
     Map<Class<?>, String> holders = new LinkedHashMap<>();
-    // Also check the settings of the Hikari connection pool. They are not Twinbox's own, but users
-    // set them, because docs/configure.md describes one.
+    // Also check the connection pool's settings, because docs/configure.md tells users about one.
     holders.put(HikariConfig.class, "spring.datasource.hikari");
     var scanner = new ClassPathScanningCandidateComponentProvider(false);
     scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class));
@@ -91,7 +90,7 @@ public final class BindingCheck {
             .getValidationErrors()
             .forEach(error -> findings.add(invalid(topicDir, name, (FieldError) error)));
       } else if (!e.getProperty().getValue().toString().contains("${")) {
-        // A value with a placeholder is skipped: its variable may be set only in production.
+        // Report only values without ${...}, because a variable may be set only in production.
         findings.add(unreadable(topicDir, e));
       }
     }

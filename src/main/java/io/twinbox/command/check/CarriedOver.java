@@ -55,7 +55,7 @@ public record CarriedOver(CamelContext camel) {
           : sets("CamelHttpQuery");
     }
 
-    /** Whether the steps since the last HTTP request neither read nor replace its response body. */
+    /** Returns whether the route has left the previous HTTP response's body unread and in place. */
     boolean ignoresBody() {
       return preparation.stream()
           .allMatch(

@@ -32,8 +32,8 @@ record CredentialReads(CamelContext camel, List<ProcessorDefinition<?>> steps) {
   }
 
   /**
-   * Warns about each step that reads a header which holds a credential. Reports only a note if the
-   * header may hold something else at that step.
+   * Warns about each step that reads a credential from a header. If it is uncertain that the header
+   * holds the credential at that step, the warning is downgraded to a note.
    */
   private List<Finding> find(ProcessorDefinition<?> lookup, String header) {
     String name = "header." + header;

@@ -22,7 +22,7 @@ public final class DeployedSchedule {
 
   private DeployedSchedule() {}
 
-  /** Reports a CronJob with the wrong schedule, or tries to fix it if {@code changes} is set. */
+  /** Checks the CronJob's schedule. Also tries to fix it, unless {@code changes} is null. */
   public static List<Finding> check(Path dir, Consumer<String> changes) {
     Path file = dir.resolve(Kustomization.FILE);
     Schedule schedule = Schedule.of(TopicSettings.read(dir, Map.of()));

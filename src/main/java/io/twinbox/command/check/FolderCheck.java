@@ -40,7 +40,7 @@ public final class FolderCheck {
     return check(topicDir, database, warnings, statement -> {});
   }
 
-  /** Checks a folder. If its routes are valid, passes their SQL to {@code statements}. */
+  /** Checks a topic or consumer folder. {@code statements} receives the SQL of valid routes. */
   public static List<Finding> check(
       Path topicDir,
       DataSource database,
@@ -66,8 +66,7 @@ public final class FolderCheck {
     try {
       findings.addAll(DeployedFiles.check(topicDir, used));
     } catch (StartupException | YamlEngineException e) {
-      // Report an invalid kustomization.yaml. Other errors repeat an earlier finding, and
-      // distinct() removes them.
+      // If an earlier check has reported the same error, distinct() removes the duplicate.
       findings.addAll(CamelErrors.findings("kustomization.yaml", e));
     }
     return findings.stream().distinct().toList();

@@ -111,7 +111,7 @@ public final class Kustomization {
         .map(item -> new Entry((SequenceNode) list, (ScalarNode) item));
   }
 
-  /** Inserts a path after the entry, and saves the file. A further edit needs a new instance. */
+  /** Adds a path after a list entry, and saves the file. Reload it before editing it again. */
   public String addAfter(Entry entry, String path) {
     String item = path.matches("[A-Za-z_][\\w.-]*") ? path : "'" + path.replace("'", "''") + "'";
     int end = end(entry);

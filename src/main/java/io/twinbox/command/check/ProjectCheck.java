@@ -94,9 +94,8 @@ public final class ProjectCheck {
   }
 
   /**
-   * Describes the idempotency keys that a consumer sends, each as topic + service URL + key suffix.
-   * Two consumers with an equal description would send the same key to the same service. Keys whose
-   * suffix is computed at run time are left out.
+   * Returns one string (topic, service URL and key suffix) for each kind of idempotency key that a
+   * consumer sends, to detect two consumers that send the same keys. Skips computed suffixes.
    */
   private static Stream<String> keys(Path dir) {
     String topic = Folders.hasCall(dir) ? setting(dir, "topic.name") : "";

@@ -138,8 +138,8 @@ public final class QueryWarnings {
       return false;
     }
     boolean picksOne = call.inside().stream().anyMatch(token -> token.is("LIMIT"));
-    // An event key may contain MAX(version). The @since filter hides only older rows, and the
-    // highest version is in the newest row, so the filter does not change the key.
+    // Do not warn about MAX(version) in an event key. The highest version is in the newest row, so
+    // filtering out older rows with @since does not change it.
     boolean isVersion = call.is("MAX") && key.contains(use);
     return call.is(NUMBERING) ? key.contains(use) : call.is(AGGREGATE) && !picksOne && !isVersion;
   }
@@ -160,7 +160,7 @@ public final class QueryWarnings {
             .filter(
                 use -> groupKeys(use).stream().noneMatch(group -> keepsWholeGroup(filter, group)))
             .toList();
-    // Do not warn if @since filters one table (orders), but the query sums another (order lines).
+    // Do not warn if @since filters a different table than the summed one. The sum is complete.
     Set<String> summed =
         partial.stream()
             .flatMap(use -> names(use.token().inside()))
@@ -178,7 +178,6 @@ public final class QueryWarnings {
     }
   }
 
-  /** Whether the filter keeps or drops each GROUP BY group as a whole. */
   private static boolean keepsWholeGroup(Condition filter, List<Use> group) {
     if (!Use.shareColumn(group, filter.uses)) {
       return false;
@@ -235,9 +234,8 @@ public final class QueryWarnings {
   }
 
   /**
-   * Treats a subquery's {@code @since} filters as filters of the outer query too. Skips subqueries
-   * that group or aggregate: they typically list changed ids, for which the outer query reads all
-   * rows.
+   * Adds a subquery's {@code @since} filters to those of the outer query. Skips a subquery that
+   * aggregates, because it usually just finds changed ids, and hides none of their older rows.
    */
   private void inherit(Select source, String alias, Map<String, Condition> filters) {
     if (source != null
@@ -289,8 +287,7 @@ public final class QueryWarnings {
     if (!Use.shareColumn(uses, range) && !Use.shareColumn(uses, watermark)) {
       return columns.stream().noneMatch(name -> name.matches(ARRIVAL));
     }
-    // Look for a condition such as `created_at < @until - INTERVAL 1 DAY`, or one that adds the
-    // interval to the column. It wrongly treats @until as the current time.
+    // Find conditions that mistake @until for now, like `created_at < @until - INTERVAL 1 DAY`.
     for (List<Token> tokens : Token.split(condition.tokens, COMPARISON)) {
       List<Use> side = condition.select.trace(tokens);
       String shift = has(side, UNTIL) ? ".*_(SUB|DIFF)|-" : ".*_ADD|\\+";

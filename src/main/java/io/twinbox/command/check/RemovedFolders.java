@@ -13,7 +13,7 @@ public final class RemovedFolders {
 
   private RemovedFolders() {}
 
-  /** Warns of entries for deleted folders, or removes the entries if {@code changes} is set. */
+  /** Warns of deleted folders in kustomization.yaml. With {@code --fix}, removes their entries. */
   public static void check(List<Path> roots, Consumer<String> changes, Consumer<Object> warnings) {
     Path here = Folders.absolute(Path.of(""));
     List<Path> deployDirs =
@@ -41,8 +41,8 @@ public final class RemovedFolders {
   }
 
   /**
-   * Returns the listed folders that have been removed. It looks for their kustomization file,
-   * because Git leaves a removed folder on disk if it contains ignored files.
+   * Returns the deployment's entries for folders that no longer have a kustomization file. A folder
+   * that was removed in Git may itself still exist, because Git leaves ignored files behind.
    */
   private static List<Entry> gone(Kustomization lists, Path dir, List<Path> roots) {
     return lists.resources().stream()

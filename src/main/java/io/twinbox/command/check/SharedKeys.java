@@ -60,7 +60,7 @@ public final class SharedKeys {
     return usedAfter;
   }
 
-  /** Returns whether, after these steps, the current idempotency key may already have been used. */
+  /** Checks the steps. Returns whether a further request might reuse an idempotency key. */
   private boolean walk(List<ProcessorDefinition<?>> steps, boolean usedBefore) {
     boolean used = usedBefore;
     for (ProcessorDefinition<?> step : steps) {

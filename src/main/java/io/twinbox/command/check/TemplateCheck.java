@@ -26,8 +26,8 @@ import org.apache.camel.model.language.SimpleExpression;
 public final class TemplateCheck {
 
   /**
-   * Matches the expressions of Camel's Simple language that pass text on unchanged, such as
-   * ${body}. Twinbox can then still find and escape the values that were inserted into that text.
+   * Matches Camel expressions that pass text on unchanged, such as ${body}. They are safe to use on
+   * a rendered template, because Twinbox can still escape the template's values afterwards.
    */
   private static final Pattern KEEPS_PIECES =
       Pattern.compile("(?s)\\$\\{([\\w.:\\[\\]-]+|(map|list|iif|html)\\(.*)}( ?\\?:.*)?");
@@ -88,7 +88,7 @@ public final class TemplateCheck {
     return STRUCTURE.matcher(assignments.outline(value)).find();
   }
 
-  /** Excludes JSON and HTML templates, because they escape each value as it is inserted. */
+  /** JSON and HTML templates never count as unescaped, because Twinbox escapes their values. */
   private boolean isUnescaped(ExpressionDefinition value) {
     String outline = assignments.outline(value);
     return hasValues(value) && hasStructure(value) && !Json.is(outline) && !Html.is(outline);

@@ -22,7 +22,7 @@ final class UnconditionalCall {
   private static final Set<String> CONDITIONS = Set.of("choice", "filter", "validate");
   private static final Set<String> END_EARLY = Set.of("stop", "throwException");
 
-  /** Matches what a route's condition tests: each ${...}, or the whole text if it has none. */
+  /** Matches each ${...} in a route's condition, or the whole condition if it has none. */
   private static final Pattern TESTED = Pattern.compile("\\$\\{[^{}]*}( != (null|''))?|^[^{]+$");
 
   private UnconditionalCall() {}
@@ -46,10 +46,7 @@ final class UnconditionalCall {
                     .asNoteBefore(has(steps, CONDITIONS) ? Edition.V0_9 : Edition.V0_7));
   }
 
-  /**
-   * Returns whether the call's {@code validate} step checks a value that the handler's condition
-   * also checks. A null check matches only another null check.
-   */
+  /** Returns whether a step of the call validates a value that the handler's condition tests. */
   private static boolean validatesTheSame(
       ProcessorDefinition<?> ofCall, ProcessorDefinition<?> ofHandler) {
     String conditions = Steps.expressions(ofHandler).stream().map(Steps::text).toList().toString();

@@ -21,8 +21,8 @@ public final class Csv {
   }
 
   /**
-   * Quotes a CSV cell like {@link #text}, but never puts an apostrophe before a JSON object.
-   * Spreadsheets leave JSON unchanged anyway, and the apostrophe would make it invalid.
+   * Quotes a CSV cell. A JSON object does not get the apostrophe that {@link #text} adds to stop
+   * spreadsheets from converting a value, because the JSON would become invalid.
    */
   public static String textOrJson(String value) {
     return value != null && value.startsWith("{")

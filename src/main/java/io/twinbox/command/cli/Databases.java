@@ -66,9 +66,8 @@ public final class Databases {
   }
 
   /**
-   * Returns the databases to use for the selected topic. If only the consumer's database has the
-   * topic's events, it is used as the outbox's database too. That happens when a handler emits the
-   * events, because a handler writes to its own database.
+   * Returns the databases for the selected topic. Its outbox may be in the consumer's database,
+   * because a handler emits events into its own database.
    */
   public Databases forTopic() throws SQLException {
     String topic = environment.getProperty("topic.name", "");
@@ -144,7 +143,7 @@ public final class Databases {
       return;
     }
     try (Connection inbox = connectToInbox()) {
-      // Copy all tables from one snapshot, so that a message applied meanwhile is not missed.
+      // Copy from one snapshot, or a message that moves between the tables could be missed.
       inbox.setAutoCommit(false);
       inbox.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       copy(

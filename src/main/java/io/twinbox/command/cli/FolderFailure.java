@@ -13,7 +13,7 @@ public final class FolderFailure {
 
   private FolderFailure() {}
 
-  /** Returns the failure's message. Rethrows a failure that no folder caused, such as an outage. */
+  /** Describes a mistake in the folder's files. Rethrows other failures, such as an outage. */
   public static String describe(Path folder, Throwable failure, Environment environment) {
     if (failure instanceof StartupException
         || failure instanceof IllegalArgumentException && failure.getMessage() != null) {

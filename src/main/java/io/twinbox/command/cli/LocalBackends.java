@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
 
-/** The local PostgreSQL, BigQuery and commands of twinbox-dev.jar. Backends start on first use. */
+/** Access to the development tools in twinbox-dev.jar. Local servers start on first use. */
 public interface LocalBackends {
 
   /**
@@ -23,7 +23,7 @@ public interface LocalBackends {
   /** Returns the settings for the local BigQuery, or none if this machine cannot run it. */
   Map<String, Object> bigQuery();
 
-  /** Returns the local run's BigQuery settings, or none if the database is not a local run's. */
+  /** Returns the BigQuery settings of the {@code twinbox run} that uses this database, if any. */
   Map<String, Object> bigQueryOfRun(DataSource database);
 
   /**

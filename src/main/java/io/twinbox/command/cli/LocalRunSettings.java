@@ -27,7 +27,7 @@ public final class LocalRunSettings {
   private final Environment environment;
   private final LocalBackends local;
 
-  /** Adds the local database's default login. {@code local} is null outside twinbox-dev.jar. */
+  /** Adds the local database's default login. {@code local} is null in the production jar. */
   public LocalRunSettings(Environment environment, LocalBackends local) {
     this.environment = environment;
     this.local = local;
@@ -64,7 +64,7 @@ public final class LocalRunSettings {
                   ? List.of(TopicSettings.folder(environment))
                   : folders));
     } catch (IllegalArgumentException e) {
-      // No local database was found. Report that later, and only if the command needs one.
+      // Save the error for later, because not every command needs the local run's database.
       settings.put(MISSING_REASON, e.getMessage());
     }
     sources.getPropertySources().addLast(new MapPropertySource("run", settings));

@@ -37,7 +37,7 @@ public final class NamedFolders {
   private final List<Named> folders = new ArrayList<>();
   private boolean hasOverriddenNames;
 
-  /** Reads the project that contains {@code start}. A pod has no project, so nothing is found. */
+  /** Finds the topic and consumer folders of the project that contains {@code start}, if any. */
   public NamedFolders(Path start) {
     Path here = Folders.absolute(Path.of("."));
     for (Path dir :
@@ -72,7 +72,7 @@ public final class NamedFolders {
     return hasOverriddenNames;
   }
 
-  /** Throws if the named folder's settings are invalid, so that it is not reported as missing. */
+  /** Throws if a folder's settings are invalid. The user would otherwise just see "not found". */
   void requireValid(String folderName) {
     folders.stream()
         .filter(it -> (it.topic + it.consumer).isEmpty() && Folders.name(it.dir).equals(folderName))

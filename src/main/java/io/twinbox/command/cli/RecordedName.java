@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * @param keyParts the fields that form the message key, or null if uncertain
  */
 public record RecordedName(String kind, String name, String topic, String source, String keyParts) {
-  /** Lists the recorded names: topics from the outbox first, and consumers from the inbox first. */
+  /** Lists the known topics and consumers. For each, the entry from its own database is first. */
   public static List<RecordedName> in(Databases databases) throws SQLException {
     List<RecordedName> names = new ArrayList<>(in(databases.primary()));
     if (databases.hasSeparateInbox()) {

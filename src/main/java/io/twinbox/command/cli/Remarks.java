@@ -22,7 +22,7 @@ public final class Remarks {
   private int warnings;
   private Environment settings;
 
-  /** Selects the folder whose twinbox.edition decides if a finding is a warning or a note. */
+  /** Loads a folder's settings, because its twinbox.edition sets the severity of findings. */
   public void about(Path folder) {
     settings = TopicSettings.read(folder, Map.of());
   }
@@ -35,7 +35,7 @@ public final class Remarks {
     settings = null;
   }
 
-  /** Prints a warning, or just a note if the folder's edition does not enforce the rule. */
+  /** Prints a warning. A rule newer than the folder's {@code twinbox.edition} gets only a note. */
   public void warn(Object warning) {
     if (warning instanceof Finding finding
         && finding.isNote()

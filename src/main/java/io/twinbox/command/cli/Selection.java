@@ -46,7 +46,7 @@ public record Selection(String topic, String consumer, String source) {
   /** Reads --topic, --consumer and --source from before and after the command's name. */
   public static Selection of(CommandSpec command) {
     ParseResult parsed = command.root().commandLine().getParseResult();
-    // Ignore --source while the command is unknown: a user's operation may define its own --source.
+    // Read --source only for known commands, as a user's SQL operation may have its own --source.
     String source = parsed.hasSubcommand() ? value(parsed, SOURCE) : null;
     Selection given = new Selection(value(parsed, TOPIC), value(parsed, CONSUMER), source);
     if (source != null && (given.topic == null || given.consumer != null)) {

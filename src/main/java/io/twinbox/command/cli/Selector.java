@@ -68,7 +68,7 @@ public final class Selector {
     name = isTopic ? wanted.topic() : wanted.consumer();
   }
 
-  /** Whether a command that is written in Java, not SQL, accepts --topic and --consumer. */
+  /** Returns whether the given built-in command accepts --topic and --consumer. */
   public static boolean appliesTo(String command) {
     return command.equals("call-settle")
         || Stream.of(LOCAL, NEED_FILES, NEED_KEY).anyMatch(names -> names.contains(command));
@@ -79,9 +79,8 @@ public final class Selector {
   }
 
   /**
-   * Returns the folders that --topic, --consumer and --source select. Some commands work on a
-   * single query. If the topic has several queries, these commands require --source, and do not
-   * guess from the folders' names.
+   * Returns the folders that --topic, --consumer and --source select. Throws if the command works
+   * on a single query, but the selected topic has several.
    */
   private List<Named> folders() {
     List<Named> queries = project.queries(name);
@@ -110,8 +109,6 @@ public final class Selector {
                       .map(it -> "%s (%s)".formatted(nameOf.apply(it), it.dir()))
                       .collect(Collectors.joining(", "))));
     } else if (found.size() == 1) {
-      // Reject TOPIC_NAME and TWINBOX_CONSUMER here. This command reads each folder's settings
-      // itself, so the variables would override the names in every folder.
       if (needsFolder() && project.hasOverriddenNames()) {
         throw new IllegalArgumentException(
             "TOPIC_NAME or TWINBOX_CONSUMER is set, and would apply to every folder that %s reads. Unset it, or leave out %s."
@@ -125,9 +122,8 @@ public final class Selector {
         nameOf.apply(own).equals(name)
             && hasWantedTopic(own.topic())
             && hasWantedSource(own.source());
-    // Keep the current settings if they already belong to the requested topic or consumer. The
-    // exception is --topic in a consumer's pod: the user means the whole topic, but the pod's
-    // settings would limit the command to that consumer.
+    // Reuse this process's settings if they match the options. A consumer's settings do not match
+    // --topic alone, because they would hide the topic's other consumers.
     if (isOwn && (wanted.consumer() != null || own.isTopic())) {
       return settings(own, Map.of());
     }
@@ -165,9 +161,8 @@ public final class Selector {
   }
 
   /**
-   * Throws if --topic or --consumer matches both a local folder and a different topic or consumer
-   * in the database. The folder cannot simply win, because users copy Twinbox's suggested commands,
-   * which use the names from the database.
+   * Throws if --topic or --consumer means one thing as a folder name, and another in the database.
+   * Preferring the folder would be unsafe, as Twinbox suggests commands with the database's names.
    */
   private void requireNoNamesake(Named folder) throws SQLException {
     String full = nameOf.apply(folder);
@@ -250,7 +245,7 @@ public final class Selector {
     return settings.getProperty(OPTIONS);
   }
 
-  /** Returns the folder that the command would have used without --topic or --consumer. */
+  /** Returns the default folder, which applies unless --topic or --consumer selects another. */
   public static Path start(Environment settings) {
     return Path.of(settings.getProperty(START, TopicSettings.folder(settings).toString()));
   }

@@ -22,7 +22,7 @@ public final class Shell {
 
   private Shell() {}
 
-  /** Returns Twinbox's command. It sets variables with {@code env} to work in kubectl exec too. */
+  /** Returns the command that starts Twinbox. Uses {@code env}, as kubectl exec has no shell. */
   public static String program(String... variables) {
     return (variables.length == 0 ? "" : "env " + String.join(" ", variables) + " ")
         + start(path -> path);
@@ -42,7 +42,7 @@ public final class Shell {
         : option.map(it -> program() + " " + it).orElse(inFolder(folder));
   }
 
-  /** Returns the start of a command line that runs Twinbox in the same folder as this command. */
+  /** Returns a shell command that starts Twinbox with the same default folder as this process. */
   public static String inSameFolder(Environment settings, String... variables) {
     Path start = Selector.start(settings);
     boolean isDefault = Folders.isSame(start, HERE) || (LAUNCHER != null && start.equals(IN_IMAGE));

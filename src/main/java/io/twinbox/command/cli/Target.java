@@ -51,7 +51,7 @@ public record Target(String operation, Side side, String name) {
   private static final Set<String> NAMES_OF_CONSUME =
       Set.of("topic.name", "twinbox.consumer", "twinbox.consume.key");
 
-  /** Returns an operation's target. {@code chosen} is the value of --database, or null. */
+  /** Finds where an operation runs. {@code chosen} is the value of {@code --database}, or null. */
   public static Target of(
       String operation, Map<String, String> arguments, Side chosen, Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
@@ -75,8 +75,7 @@ public record Target(String operation, Side side, String name) {
     } else if (operation.matches("(outbox|produce)-.*|accept-changed|changed-rows")) {
       return topic;
     }
-    // This is a user-defined operation. Run it in the inbox's database for a consumer, and in the
-    // outbox's database for a topic, as the folder's `maintain` process would.
+    // A user-defined operation runs in the inbox's database if a consumer is selected.
     return new Target(operation, consumer.isEmpty() ? Side.outbox : Side.inbox, "");
   }
 
@@ -90,7 +89,7 @@ public record Target(String operation, Side side, String name) {
               .query(Boolean.class)
               .single();
     } catch (BadSqlGrammarException e) {
-      // A read-only database user may not query this, so assume that the topic or consumer has run.
+      // A read-only user may lack permission for this check, so let the command proceed.
       return false;
     }
   }

@@ -171,7 +171,7 @@ public final class Comparison {
     return differing;
   }
 
-  /** Whether the source or the ledger has a non-zero total. Zero may just mean no rows. */
+  /** Whether any total is non-zero. If all are zero, the queries may have found no rows. */
   boolean hasAmounts() {
     return hasAmounts;
   }

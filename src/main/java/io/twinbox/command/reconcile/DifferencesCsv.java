@@ -20,8 +20,8 @@ public final class DifferencesCsv {
   /**
    * Writes the differences between expected and actual amounts as CSV.
    *
-   * @param obstacle returns why it is unsafe to correct the ledger with a comparison's differences,
-   *     or null. If there is a reason, it is written instead of those differences
+   * @param obstacle returns why a comparison is unreliable, or null. The CSV then shows that reason
+   *     instead of the differences, so that nobody uses them to correct the ledger
    */
   public static void write(List<Balance> balances, Function<Balance, String> obstacle, Writer out)
       throws IOException {

@@ -80,7 +80,7 @@ final class PostgresTotals {
     return !values.isEmpty();
   }
 
-  /** Runs the query, and saves its sums in twinbox_amount. {@code side} names the column. */
+  /** Runs the query, and saves its sums in the column {@code side} of the table twinbox_amount. */
   void load(Columns order, String side) {
     String names = order.groups().stream().map(this::groupValue).collect(joining(", "));
     String totals =

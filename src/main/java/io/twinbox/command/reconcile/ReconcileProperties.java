@@ -26,7 +26,7 @@ public record ReconcileProperties(@DefaultValue("month") Period period) {
     return Binder.get(settings).bindOrCreate("twinbox.reconcile", ReconcileProperties.class);
   }
 
-  /** Returns when the billing period before the current one began, in UTC. */
+  /** Returns the start of the previous billing period. Periods begin at midnight UTC. */
   public Instant startOfPreviousPeriod(Instant now) {
     LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
     LocalDate start =

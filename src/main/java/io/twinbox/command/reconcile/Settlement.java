@@ -13,16 +13,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * Finds the time range in which a consumer's events have been processed, without querying BigQuery.
- * Each SQL statement adds its result columns to {@code facts}, the parameters of later statements.
+ * Finds the time range in which a consumer has finished processing events, using only PostgreSQL.
+ * {@code facts} collects the results of each query, so that later queries can use them.
  */
 public record Settlement(MapSqlParameterSource facts) {
 
-  /**
-   * Finds when the topic and the consumer started, and where the time range to reconcile starts.
-   *
-   * @param from the value of --from, or null
-   */
+  /** Determines the time range to reconcile. {@code from} is the value of --from, or null. */
   public static Settlement begin(
       Environment settings, Connection outbox, Connection inbox, Instant from, Instant until) {
     Instant period = ReconcileProperties.of(settings).startOfPreviousPeriod(until.minusNanos(1));

@@ -38,8 +38,8 @@ public final class TotalsCheck {
   }
 
   /**
-   * Dry-runs the BigQuery totals query, and throws if its columns differ from the ledger query's. A
-   * BigQuery error is a warning, or only a note if the local BigQuery lacks a table or function.
+   * Throws if the totals queries for BigQuery and the ledger return different columns. Errors from
+   * BigQuery are reported, but not thrown.
    */
   public void dryRun(Environment bigQuery, Consumer<String> warning, Consumer<String> note) {
     try {

@@ -85,11 +85,10 @@ public final class TotalsReconciler {
   }
 
   /**
-   * Compares two totals queries, and records the result. An error in a query is recorded as FAILED.
+   * Compares the source's totals with the ledger's, and records the result, even if a query fails.
    *
-   * @param end the end of the time range, or null to end at the time before which all events have
-   *     been processed
-   * @param followError the error that prevented tracing the events to the inbox, or null
+   * @param end the end of the time range, or null to compare as far as events have been processed
+   * @param followError why the earlier check of the individual events failed, or null
    */
   public Balance compare(TotalsFiles pair, Instant end, String followError, boolean scheduled)
       throws InterruptedException {
@@ -112,10 +111,7 @@ public final class TotalsReconciler {
     return balance;
   }
 
-  /**
-   * Records the result of a nightly {@code reconcile} that compared only events. A result is
-   * normally named after its totals queries, so this one has an empty name.
-   */
+  /** Records the result of a nightly {@code reconcile} that checked events, but no amounts. */
   public void recordEvents(Result result, String reason, Instant end) {
     String name = TopicSettings.reconciledAs(settings);
     Comparison nothing =
@@ -163,7 +159,7 @@ public final class TotalsReconciler {
     return judge(pair, amounts, isSettled, isBehind);
   }
 
-  /** Runs the statements in one snapshot, in which they can write only temporary tables. */
+  /** Runs the totals queries in one read-only transaction, so that they see the same data. */
   private void load(Columns columns, Map<String, PostgresTotals> sides) {
     jdbc.getJdbcOperations().execute("TRUNCATE pg_temp.twinbox_amount");
     jdbc.getJdbcOperations().execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
@@ -176,8 +172,8 @@ public final class TotalsReconciler {
 
   private Balance judge(TotalsFiles pair, Comparison amounts, boolean isSettled, boolean isBehind) {
     boolean differs = amounts.differing() > 0;
-    // Matching totals are also final if no events are in flight. Any source row that had not been
-    // read yet would have made the totals differ.
+    // Trust matching totals even for a recent time range, provided that no events are in flight. If
+    // `produce` had not read all source rows yet, the totals would differ.
     boolean isFinal = isSettled || (settled.is("is_idle") && !differs && amounts.unsettled == 0);
     if (amounts.hasNaN) {
       String reason = "An amount is NaN or infinite, and was left out of its group. Correct it.";

@@ -42,10 +42,7 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
 
-  /**
-   * To limit memory use, at most this many unrecognised idempotency keys from the CSV export are
-   * looked up in the outbox. If there are more, {@code --others=make} makes no calls.
-   */
+  /** The most idempotency keys from the CSV file to look up in the outbox, to limit memory use. */
   private static final int MAX_UNKNOWN_KEYS = 200_000;
 
   private final Environment environment;
@@ -168,8 +165,8 @@ public final class CallSettleCommand implements Callable<Integer> {
   }
 
   /**
-   * Marks the rows of the service's CSV export whose event is in the outbox, but has not reached
-   * the consumer yet. Otherwise their idempotency keys would be reported as unknown.
+   * Marks the CSV rows whose event is still on its way to the consumer, so that they are not
+   * reported as belonging to no event.
    */
   private static void markEventsStillToCome(
       NamedParameterJdbcTemplate inbox, Databases databases, MapSqlParameterSource parameters) {

@@ -35,9 +35,8 @@ final class CommitOptions {
   }
 
   /**
-   * Returns the value of --reason. A dry run may omit it, and then gets "restore-" plus the date.
-   * This default must be meaningful: the dry run prints it in a command that people paste
-   * unchanged, so it ends up in the audit trail.
+   * Returns --reason, which defaults to "restore-" plus the date in a dry run. The default must
+   * suit the audit trail, because operators paste the command that the dry run prints.
    */
   String requireReason() {
     if (isConfirmed && reason == null) {

@@ -36,8 +36,8 @@ final class ExportFile {
       titles.add(row);
       csv.forgetSeparator();
     }
-    // The rows skipped above are a title only if a header row follows. Otherwise read them as data,
-    // because a call that is missing from the export would be made a second time.
+    // Without a header row, the rows that looked like a title may be real calls. Keep them, because
+    // Twinbox would repeat any call that it does not find in the file.
     if (row == null || !export.readHeader(row)) {
       titles.forEach(title -> calls.accept(export.call(title)));
     }

@@ -37,17 +37,14 @@ final class History {
   }
 
   /**
-   * The problems that could make a new consumer repeat a call, such as a charge, that the system it
-   * replaces has already made. That system made the calls for events before --calls-from.
+   * The reasons why importing past events could repeat an external call, such as a charge. Events
+   * before --calls-from must cause no call, because a previous system has already handled them.
    *
-   * @param undated the number of BigQuery events for which it is unknown whether they happened
-   *     before --calls-from
+   * @param undated the number of events that could be from before or after --calls-from
    * @param example the id of one of those events
    * @param datedFrom a time just after the last of those events was emitted
-   * @param withoutKey the number of unpublished events that have no message key yet, so that
-   *     Twinbox cannot record that their call must be skipped
-   * @param unreadSource the name of another query of the topic, which may still emit events from
-   *     before --calls-from
+   * @param withoutKey the number of events that lack the message key needed to skip their call
+   * @param unreadSource another query of the topic that may still emit events before --calls-from
    */
   record Doubts(
       long undated,
@@ -102,8 +99,8 @@ final class History {
   }
 
   /**
-   * Selects the BigQuery query ({@code source}) whose row timestamps give the age of past events.
-   * Returns the earliest timestamp that {@code produce} may still read with that query.
+   * Prepares to look up the dates of a source's past events in BigQuery. Returns the earliest row
+   * timestamp that {@code produce} may still read for that source.
    */
   Instant beginDating(String source, String produceFrom) {
     parameters.addValue("query_source", source).addValue("produce_from", produceFrom);

@@ -153,7 +153,7 @@ public final class HistoryCommand implements Callable<Integer> {
       if (copy.commits() || calls) {
         HistoryInbox target = new HistoryInbox(toInbox, parameters);
         long stored = store(history, counts, target);
-        // Check again, because the consumer may have started while the events were copied.
+        // Check again that the consumer is not running, as it may have started during the import.
         copy.requireStoppedOrPaused(toInbox, parameters);
         PrintWriter out = spec.commandLine().getOut();
         if (calls) {
@@ -173,9 +173,9 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the cut-off time for skipping calls to the external service. Events published after it
-   * always get their call. Running inbox-history again must not move the cut-off, or the events
-   * published since the first run would lose their calls.
+   * Returns the time after which published events count as new, so that their external calls are
+   * made. A second run of {@code inbox-history} must use the same time, or it would skip the calls
+   * of events that were published between the two runs.
    */
   private String endOfWaivers(NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {
     if (waiveUntil != null) {
@@ -200,8 +200,8 @@ public final class HistoryCommand implements Callable<Integer> {
     // timestamp, which is earlier. So start reading one day before --from.
     Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
     if (takesOver) {
-      // Read BigQuery from the same start time as `produce`, because a row that is much older than
-      // --from may still have its event published after --from.
+      // Read BigQuery as far back as `produce` does, because even a very old row may have been
+      // published after --from.
       Instant start =
           history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
       since = start.isBefore(since) ? start : since;

@@ -38,8 +38,8 @@ final class HistoryInbox {
   }
 
   /**
-   * Stores a batch of past events for the consumer, and returns how many were stored. An
-   * unpublished event will arrive through Pub/Sub, so this only records whether to skip its call.
+   * Stores a batch of past events for the consumer, and returns how many were stored. Unpublished
+   * events are not stored, because Pub/Sub will deliver them.
    */
   long add(Batch batch, boolean isPublished) {
     jdbc.update(

@@ -77,9 +77,8 @@ public final class InboxCopy {
   }
 
   /**
-   * Throws unless the consumer is stopped, or all its processes have confirmed a pause. Locks the
-   * pause's row, so that nobody can resume the consumer during this transaction. Returns whether
-   * the consumer ever ran in this database.
+   * Throws unless the consumer is stopped or fully paused. Nobody can end the pause until this
+   * transaction ends. Returns whether the consumer has ever run in this database.
    */
   boolean requireStoppedOrPaused(
       NamedParameterJdbcTemplate inbox, MapSqlParameterSource parameters) {

@@ -96,9 +96,8 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       if (isHeld) {
         inbox.awaitProcesses(consumer);
       }
-      // Normally, events emitted after the time in --stopped count as new, so their calls are safe
-      // to make. Ignore that option if the outbox was restored from a backup too. An old event may
-      // then be emitted again with a new timestamp, although its call was already made.
+      // Ignore --stopped if the outbox was also restored. Old events may then be emitted again
+      // after that time, and treating them as new would repeat their external calls.
       Instant until = outbox.hold() == null ? stopped : null;
       if (other != null && (withOutbox || other.hold() != null)) {
         other.begin(backup, null);

@@ -27,10 +27,10 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 final class LostEvents {
 
   /**
-   * A batch of the events that a consumer lacks after its database was restored from a backup.
+   * A batch of the events that a consumer lost when its database was restored from a backup.
    *
-   * @param total the number of events in all batches together
-   * @param hasOld whether any event of any batch was published over a minute before the backup
+   * @param total the number of lost events in all batches
+   * @param hasOld whether the oldest lost event was published more than a minute before the backup
    */
   record Batch(String events, long size, long total, boolean hasOld) {}
 
@@ -38,7 +38,7 @@ final class LostEvents {
   private final MapSqlParameterSource parameters;
   private final Heartbeat report;
 
-  /** Requires an open transaction on {@code inbox}. {@code parameters} are consumer settings. */
+  /** The caller must already have begun a transaction on {@code inbox}. */
   LostEvents(RestoredDatabase inbox, MapSqlParameterSource parameters, Heartbeat report) {
     this.inbox = inbox;
     this.parameters = parameters;

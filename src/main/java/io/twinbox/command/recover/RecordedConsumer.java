@@ -12,11 +12,11 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
 /**
- * The settings that a consumer's processes have recorded in the database. The command {@code
- * restore} needs them for all consumers, but a pod has only its own consumer's files.
+ * A consumer's settings as recorded in the database. The command {@code restore} reads them there,
+ * because its pod lacks the other consumers' files.
  *
- * @param topic the consumer's topic, or null if uncertain
- * @param keyParts the fields that form the message key, or null if uncertain
+ * @param topic the consumer's topic, or null if none or several are recorded
+ * @param keyParts the fields of the message key, or null if none or several keys are recorded
  * @param repeatCall twinbox.consume.repeat-call, or null if the consumer is not known to make calls
  * @param hasBegun whether the consumer had applied any message at the time of the backup
  */

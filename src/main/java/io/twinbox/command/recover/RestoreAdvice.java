@@ -31,9 +31,8 @@ final class RestoreAdvice {
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
         "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
-            // List cancellations from an hour before the backup. created_at is when a transaction
-            // began, and it may have committed only after the backup. Listing too many is safe,
-            // because repeating a cancellation does no harm.
+            // Start an hour before the backup, to include cancellations that had not committed yet
+            // when it was taken. Repeating a cancellation does no harm.
             .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
   }
 
@@ -43,7 +42,7 @@ final class RestoreAdvice {
             .formatted(PROGRAM, options, commit));
   }
 
-  /** Advises the commands that restore and resume a consumer. Returns them as one shell line. */
+  /** Adds a consumer's recovery commands to the advice, and returns them as one shell line. */
   String bringBack(RecordedConsumer consumer, RestoredDatabase database) {
     String program =
         programFor(consumer.isCertain() ? consumer.name() : null, database.isSeparateOutbox());
@@ -57,11 +56,10 @@ final class RestoreAdvice {
   }
 
   /**
-   * Tells the operator to run {@code call-settle} for each consumer that does not know whether some
-   * of its calls were made.
+   * Tells the operator to run {@code call-settle} for each consumer with calls of unknown outcome.
    *
-   * @param hasRestored whether a restore has just been done. If so, every consumer that makes calls
-   *     is listed, because its uncertain calls may show up only later
+   * @param hasRestored true directly after a restore. All consumers that make calls are then
+   *     listed, because it is too early to tell which are affected
    */
   void settleCalls(RestoredDatabase database, boolean hasRestored) {
     for (Map<String, Object> row :
@@ -104,10 +102,7 @@ final class RestoreAdvice {
     steps.forEach(step -> out.printf("%n- %s%n", step));
   }
 
-  /**
-   * Returns the start of a command line to suggest to the operator. {@code consumer} may be null.
-   * {@code isWithOutbox} means that the inbox is in the outbox's database.
-   */
+  /** Starts a suggested command. With {@code isWithOutbox}, it uses only the outbox's database. */
   private static String programFor(Object consumer, boolean isWithOutbox) {
     return Shell.program(variables(isWithOutbox))
         + (consumer == null ? "" : " " + new Selection(null, consumer.toString()));

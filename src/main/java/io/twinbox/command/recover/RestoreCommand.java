@@ -67,8 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
     RestoreAdvice advice = new RestoreAdvice(commit.requireReason());
     try (RestoredDatabase inbox = new RestoredDatabase(databases.connectToInbox());
         RestoredDatabase outbox = RestoredDatabase.outboxIfSeparate(databases)) {
-      // The outbox's database must commit first. Its transaction marks the events whose external
-      // calls may already have been made, and consumers must not resume without those marks.
+      // Commit the outbox's database first. It marks the events that may be duplicates, and a
+      // consumer that resumed before then could repeat their external calls.
       List<RestoredDatabase> both = outbox == null ? List.of(inbox) : List.of(outbox, inbox);
       RestoredDatabase named = backup == null ? null : side == Side.outbox ? both.get(0) : inbox;
       List<RestoredDatabase> held =

@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
-/** A database that may have been restored, and the transaction that ends its hold. */
+/** A connection to a possibly restored database, in which the restore commands do their work. */
 final class RestoredDatabase implements AutoCloseable {
 
   /** When and why the database was put on hold. {@code backup} is null if its time is unknown. */
@@ -34,12 +34,12 @@ final class RestoredDatabase implements AutoCloseable {
   private Instant until;
 
   /**
-   * The time until which external calls may be missing from the restored database. {@link #commit}
-   * extends it to the commit time. Null if the operator fixed that time with --stopped.
+   * The end of the period for which the restore may have erased records of external calls. {@link
+   * #commit} moves it forward. Null if the operator has given a fixed end with --stopped.
    */
   private Instant doubtUntil;
 
-  /** Checks whether the database was restored, because no process may have noticed that yet. */
+  /** Runs the restore detection itself, because no Twinbox process may have run it yet. */
   RestoredDatabase(Connection connection) throws SQLException {
     this.connection = connection;
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -63,8 +63,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns this database or {@code other} (which may be null), whichever has the topic's outbox,
-   * or else null. A consumer's database can have it too, because handlers emit their events there.
+   * Returns the database that has the topic's outbox: this one, {@code other}, or null for neither.
+   * Consumers' databases are searched too, because handlers can emit events.
    */
   RestoredDatabase findOutbox(String topic, RestoredDatabase other) {
     for (String test :
@@ -100,7 +100,7 @@ final class RestoredDatabase implements AutoCloseable {
         "SELECT twinbox_is_held(:consumer)", Map.of("consumer", consumer), Boolean.class);
   }
 
-  /** Waits until the consumer's processes (all processes, if null) have noticed the hold. */
+  /** Waits until running processes have noticed that the restored database is on hold. */
   void awaitProcesses(String consumer) throws InterruptedException {
     Instant end = Instant.now().plus(MAX_WAIT);
     while (true) {
@@ -127,9 +127,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Begins the transaction of the command {@code restore}, and records the period that was lost:
-   * from the backup until {@code stopped} (null means now). Calls to external services in that
-   * period have left no record, so the outbox events that may have caused them are marked.
+   * Begins the transaction of the {@code restore} command. Records that the database has lost all
+   * changes from the backup until {@code stopped} (null means now). Outbox events that may have
+   * been handled in that period are marked as possible duplicates.
    */
   void begin(Instant given, Instant stopped) throws SQLException {
     begin();
@@ -168,8 +168,8 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the time from which events should be checked after a restore. That is the time of the
-   * backup, or earlier if a message that still waits to be applied was published before it.
+   * Returns the time from which to check events after a restore: the time of the backup or of the
+   * oldest unapplied message, whichever is earlier.
    */
   Instant firstEvent() {
     return jdbc.queryForObject(
@@ -197,9 +197,9 @@ final class RestoredDatabase implements AutoCloseable {
   }
 
   /**
-   * Commits the restore, and records the commit time as the end of the period in which external
-   * calls may have gone unrecorded. That time is not known in advance, so a first commit stores a
-   * time one minute ahead, and a second commit corrects it.
+   * Commits the restore, and records that external calls up to this moment may already have been
+   * made. The commit time is not known in advance, so a first commit stores a time one minute
+   * ahead, and a second commit corrects it.
    */
   void commit() throws SQLException {
     for (Duration margin : List.of(Duration.ofMinutes(1), Duration.ZERO)) {

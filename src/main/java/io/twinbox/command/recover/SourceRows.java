@@ -16,7 +16,7 @@ public final class SourceRows {
 
   private static final String READ_LESS = "Read less at once, with --from and --step.";
 
-  /** The far-future value of @until that scheduled runs of produce also use. */
+  /** A value for the query parameter {@code @until} that means "no upper limit". */
   private static final Instant END = Instant.parse("9000-01-01T00:00:00Z");
 
   private final QueryRunner runner;
@@ -33,7 +33,7 @@ public final class SourceRows {
     this.report = report;
   }
 
-  /** Reads the rows with one query per time {@code step}, or a single query if it is null. */
+  /** Reads the rows in time ranges of length {@code step}, or all at once if that is null. */
   public void read(Instant from, Duration step, Consumer<Map<String, Object>> pages)
       throws InterruptedException {
     Instant since = from;

@@ -97,8 +97,8 @@ final class Deliveries {
       String key = handler.key(event);
       if (inbox.contains(key)) {
         duplicates.add(file.at(source, DUPLICATE.formatted(key)));
-        // A duplicate event causes no HTTP request, so fail if the YAML test expects one for it. A
-        // `request` at the top level of the test does not count, as it is about the first event.
+        // A duplicate event causes no HTTP request, so fail if the YAML test lists a `request`
+        // under this event.
         if (!source.equals(test) && source.get("request") != null) {
           return !wrongRequests.addAll(compare(request, List.of()));
         }

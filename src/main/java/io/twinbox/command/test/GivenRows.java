@@ -84,7 +84,7 @@ public final class GivenRows {
     tables = new GivenTables(topicDir, sql);
   }
 
-  /** Whether the query is so simple that a row always gets the same event key and payload. */
+  /** Whether the query has no SQL that could give the same row a different event in a later run. */
   boolean isPlain() {
     return !NOT_PLAIN.matcher(new SqlText(sql, SqlText.Dialect.BIGQUERY).code()).find();
   }
@@ -170,12 +170,11 @@ public final class GivenRows {
   }
 
   /**
-   * Returns whether some of a test's events come from rows older than {@code from}, the query's
-   * start time. In production, such rows would never be read.
+   * Returns whether a test relies on rows that production would never read, because they are older
+   * than the query's start time, {@code from}.
    */
   boolean findsEventsBefore(Instant from, Map<String, List<?>> given) {
-    // If a test row omits its timestamp, use a time after the query's start time (`from`).
-    // Otherwise the row could be reported as too old to be read.
+    // Default to a timestamp after `from`, so that rows without one are not reported as too old.
     Instant arrival = from.plus(Duration.ofDays(2));
     Reading all =
         Reading.ofAll(
@@ -210,9 +209,8 @@ public final class GivenRows {
     } catch (LocalLimitException e) {
       note.accept(topicDir + File.separator + e.getMessage() + ", so the query is not checked");
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // If the query reads a table that has no schema file, just note that it cannot be checked.
-      // But fail if there is also a schema file that the query does not use, because the table's
-      // name is then probably misspelled.
+      // A table without a schema file only gets a note. But if another schema file is unused, the
+      // table's name is probably misspelled, so fail.
       if (!NOT_FOUND.matcher(e.getMessage()).find() || unknown.isEmpty() || !unused.isEmpty()) {
         throw new IllegalArgumentException(topicDir + File.separator + e.getMessage(), e);
       }

@@ -47,7 +47,7 @@ final class GivenTables {
   private final List<TableName> read;
   private final boolean usesGeography;
 
-  /** The conditions that compare columns with @since or @until. */
+  /** The text of the query's conditions that use its time range parameters, since and until. */
   private final String timeFilter;
 
   GivenTables(Path topicDir, String sql) {
@@ -236,7 +236,7 @@ final class GivenTables {
           default -> "0";
         };
     String filled = "IFNULL(%s, CAST(%s AS %s))".formatted(value, filler, type);
-    // Fill in only omitted columns, not explicit nulls. Telling them apart needs PARSE_JSON.
+    // Keep a test row's explicit nulls. Without PARSE_JSON, they would look like omitted columns.
     return mode.equals("REQUIRED")
         ? filled
         : "IF(JSON_QUERY(PARSE_JSON(%s, wide_number_mode => 'round'), '%s') IS NULL, %s, %s)"

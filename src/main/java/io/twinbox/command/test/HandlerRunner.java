@@ -122,9 +122,8 @@ final class HandlerRunner implements AutoCloseable {
   }
 
   /**
-   * Runs call.camel.yaml for a test that does not check the HTTP requests, and returns the response
-   * for the handler. That is the test's response if it defines one and the route sends a request.
-   * Otherwise it is the route's own result.
+   * Runs call.camel.yaml against a stub service, and returns the response for the handler. If the
+   * route sends a request, the response that the test defines overrides the route's result.
    *
    * @param response the test's response, or null to answer requests with an empty JSON object
    */
@@ -141,8 +140,8 @@ final class HandlerRunner implements AutoCloseable {
       if (requests.isEmpty()) {
         throw e;
       }
-      // Ignore a failure after the first request. The test supplies only one stub response, which
-      // may not suit every request of the route.
+      // Once a request has been sent, ignore the route's failure. It may only be caused by the
+      // test, which gives the same stub response to every request.
       return Objects.toString(response, "{}");
     }
   }

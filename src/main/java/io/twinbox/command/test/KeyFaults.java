@@ -40,7 +40,7 @@ final class KeyFaults {
       "reading the same rows again%s gives the event_key %s another payload, which would not be emitted. Keep GENERATE_UUID(), RAND(), the current time and @since out of the payload."
           + " Compute a sum from all of its rows, not only those after @since";
 
-  /** A clock shift that changes every time field, to expose event keys that depend on the time. */
+  /** The clock is advanced by this much to detect event keys that depend on the current time. */
   private static final Duration NEXT_DAY = Duration.parse("P1DT1H1M1.001001S");
 
   private static final int MAX_EXAMPLES = 3;
@@ -49,10 +49,7 @@ final class KeyFaults {
 
   private final TestFile file;
 
-  /**
-   * The payloads seen so far for each event key, to compare with later runs of the query.
-   * Conflicting payloads for one key are detected elsewhere, when they reach the outbox.
-   */
+  /** The payloads seen so far for each event key, to compare with later runs of the query. */
   private final Map<Key, Set<ByteBuffer>> payloads = new HashMap<>();
 
   private final Set<String> reportedKeys = new HashSet<>();
@@ -67,7 +64,7 @@ final class KeyFaults {
     return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
 
-  /** Records a fault for each event key that was newly emitted with a second, different payload. */
+  /** Reports each event key for which the query has returned two different payloads. */
   void findChanged(Sandbox database, Object part, String message) {
     for (String key :
         database.strings("SELECT event_key FROM produce_changed ORDER BY 1", Map.of())) {
@@ -98,11 +95,11 @@ final class KeyFaults {
   }
 
   /**
-   * Reruns the query on unchanged tables, with the same clock and with a later clock, to find event
-   * keys or payloads that differ between runs.
+   * Finds event keys and payloads that are not reproducible, by rerunning the query on the same
+   * data.
    *
    * @param rows the rows that the query has just returned
-   * @param next the inputs that the next run of produce would have
+   * @param next the query's inputs for the next run of {@code produce}
    */
   void readAgain(Object part, List<Map<String, Object>> rows, GivenRows query, Reading next) {
     for (Map<String, Object> row : rows) {
@@ -118,9 +115,8 @@ final class KeyFaults {
     if (!query.usesClock() || faults.containsKey(NEW_KEY)) {
       return;
     }
-    // Detect event keys that depend on the clock, by rerunning the query with a later time. A new
-    // key alone proves nothing, as new events can fall due. Report it only if an old key has also
-    // vanished, either within the same minute or with the same payload.
+    // Rerun the query with a later time, to detect event keys that depend on the clock. Report a
+    // new key only if it replaces an old one, because it could otherwise be a genuinely new event.
     Instant now = next.now() == null ? Instant.now() : next.now();
     Instant endOfMinute = now.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60).minusNanos(1000);
     for (Instant time : List.of(endOfMinute, now.plus(NEXT_DAY))) {

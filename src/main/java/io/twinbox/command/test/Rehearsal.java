@@ -40,14 +40,13 @@ public final class Rehearsal {
   private final HandlerRunner deployed;
   private final HandlerRunner edited;
 
-  /** The events that could not be compared, grouped by the reason. */
   private final Map<String, List<String>> skipped = new TreeMap<>();
 
   /** A handler's result for one event. The message key and the rejection reason may be null. */
   private record Effect(
       String key, String rejection, Map<String, List<Map<String, String>>> tables) {}
 
-  /** How editing the handler changes an event's result. Fixed means no longer rejected. */
+  /** How the results of the deployed and the edited handler differ for one event. */
   private record Differences(List<String> lines, boolean isFixed) {
     static final Differences NONE = new Differences(List.of(), false);
   }
@@ -183,8 +182,8 @@ public final class Rehearsal {
           "has the message key %s instead of %s, so it could be applied again"
               .formatted(after.key, before.key));
     }
-    // "Fixed" means that the edited handler accepts an event that the deployed one rejects. The
-    // report omits most fixed events, so one with a changed message key must not count as fixed.
+    // Count a previously rejected event as fixed only if its message key is unchanged. The report
+    // shows only a few fixed events, so it could otherwise hide the changed key.
     boolean isFixed = before.rejection != null && differences.isEmpty();
     if (before.rejection != null) {
       differences.add("is no longer rejected: " + before.rejection);
@@ -195,8 +194,7 @@ public final class Rehearsal {
     for (String table : Sets.union(before.tables.keySet(), after.tables.keySet())) {
       List<Map<String, String>> rows = before.tables.getOrDefault(table, List.of());
       List<Map<String, String>> found = after.tables.getOrDefault(table, List.of());
-      // Rows.compare would overlook a column that only the edited handler writes. So add each such
-      // column to the deployed handler's rows, with the value null.
+      // Rows.compare checks only the columns of the expected rows, so add the others as nulls.
       found.forEach(row -> rows.forEach(r -> row.keySet().forEach(c -> r.putIfAbsent(c, null))));
       differences.addAll(
           Rows.compare(

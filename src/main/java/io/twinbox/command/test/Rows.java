@@ -65,8 +65,9 @@ final class Rows {
   }
 
   /**
-   * Flattens nested JSON to a map with keys such as {@code payload.total}. In the columns that
-   * {@code untyped} names, the number 1 and the string "1" become the same text.
+   * Flattens nested JSON to a map with keys such as {@code payload.total}.
+   *
+   * @param untyped the columns in which the number 1 and the string "1" count as equal
    */
   static Map<String, String> flatten(JsonNode columns, String... untyped) {
     Map<String, String> row = new LinkedHashMap<>();

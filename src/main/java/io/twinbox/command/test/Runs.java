@@ -179,7 +179,7 @@ final class Runs {
     return query.tables.notes;
   }
 
-  /** Returns each run's starting watermark and row count, which are shown if the test fails. */
+  /** Returns a summary of each simulated query run, to show if the test fails. */
   List<String> log() {
     return log;
   }

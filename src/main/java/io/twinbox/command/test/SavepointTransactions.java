@@ -8,8 +8,8 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /**
- * Production's transaction manager, adapted to a {@link Sandbox}, which never commits. Camel and
- * Spring see a transaction for each message, but the database sees a savepoint.
+ * A transaction manager that uses a savepoint in place of each message's transaction, because a
+ * {@link Sandbox} must never commit.
  */
 final class SavepointTransactions extends GuardedTransactionManager {
 

@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Creates a folder's tables on any server, in a schema that only the test's transaction sees. */
+/** Creates a folder's tables in an uncommitted schema, so that a test leaves nothing behind. */
 public record Tables(DataSource dataSource, Path topicDir) implements TestDatabase {
 
   @Override

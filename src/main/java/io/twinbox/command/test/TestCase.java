@@ -53,13 +53,9 @@ final class TestCase {
   private final List<String> warnings = new ArrayList<>();
   private final List<Finding> notes = new ArrayList<>();
 
-  /**
-   * Whether the test can pass although its query returns a row that cannot become an event. Tests
-   * written for Twinbox 0.6.0 need this, because their sample rows may omit key columns.
-   */
+  /** Tests written for Twinbox 0.6.0 may omit key columns, so rejected rows must not fail them. */
   private final boolean toleratesRejectedRows;
 
-  /** The simulated runs of produce, or null if the test has no {@code runs}. */
   private Runs runs;
 
   private final FutureTask<List<Map<String, Object>>> found;
@@ -131,7 +127,7 @@ final class TestCase {
       return Runs.parseTime(
           TopicSettings.read(folder, Map.of()).getRequiredProperty("twinbox.produce.from"));
     } catch (DateTimeParseException | IllegalArgumentException e) {
-      // twinbox.produce.from may depend on an environment variable that only production sets.
+      // Assume no start time, as the setting may need a variable that only production has.
       return Instant.EPOCH;
     }
   }

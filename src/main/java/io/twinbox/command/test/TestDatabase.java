@@ -18,10 +18,11 @@ public interface TestDatabase extends AutoCloseable {
   void prepare(Connection session);
 
   /**
-   * Runs a test and returns its failures. It may rerun the test to find missing permissions.
+   * Runs a user's test, and returns its failures. An implementation may run it under several
+   * PostgreSQL roles, to find out which permissions the handler lacks.
    *
    * @param place the test's file and line
-   * @param attempt runs the test under the given PostgreSQL role (or "none"), and rolls back
+   * @param attempt runs the test under the given role (or "none"), and rolls back
    */
   default List<String> test(
       DataSource session, String place, Function<String, List<String>> attempt) {

@@ -30,7 +30,7 @@ import org.snakeyaml.engine.v2.schema.Schema;
 /** A parsed *.test.yaml file, which remembers the line of each YAML node for error messages. */
 final class TestFile extends StandardConstructor {
 
-  /** Parses scalars as JSON does, so "01234" and "no" stay strings. YAML nulls and merges work. */
+  /** Uses JSON's rules for most unquoted YAML values, so that 01234 and "no" stay strings. */
   static final Schema SCHEMA =
       new JsonSchema() {
         @Override

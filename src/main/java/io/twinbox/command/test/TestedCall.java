@@ -77,8 +77,8 @@ final class TestedCall {
   private Response response;
 
   /**
-   * Replaces the external service with a stub. A setting that is not in topic.properties may be a
-   * secret, so requests contain its name instead of its value.
+   * Replaces the external service with a stub. Settings from outside topic.properties may be
+   * secrets, so the test uses each such setting's name as a dummy value.
    */
   TestedCall(CamelContext camel, ConsumerFolder folder, Environment settings) {
     this.camel = camel;

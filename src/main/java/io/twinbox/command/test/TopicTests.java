@@ -48,7 +48,7 @@ public final class TopicTests {
 
   private TopicTests() {}
 
-  /** Runs a folder's tests, and commits nothing. {@code others} overrides all other settings. */
+  /** Runs a folder's tests without committing. The settings in {@code others} take precedence. */
   public static List<Result> run(Path topicDir, DataSource server, Map<String, Object> others)
       throws Exception {
     return run(topicDir, () -> new Tables(server, topicDir), others);

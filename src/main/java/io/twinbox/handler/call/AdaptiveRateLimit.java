@@ -23,10 +23,7 @@ final class AdaptiveRateLimit {
    */
   private static final Duration SLACK = Duration.ofMillis(20);
 
-  /**
-   * How fast the rate limit rises again after it was lowered. The rise accelerates: the limit is
-   * twice as high after one such period, and 16 times as high after two.
-   */
+  /** The time that a lowered rate limit takes to double. After that, it rises ever faster. */
   private static final double RECOVERY_MILLIS = 4_000;
 
   /** The start times of the calls in the last second, except for calls that got HTTP status 429. */

@@ -19,23 +19,21 @@ public final class CallOutcome {
   /** The response that the handler receives, or null if there is none. */
   public String response;
 
-  /** Whether the external service certainly did not act, so that a retry runs the call again. */
+  /** Whether the call certainly had no effect at the external service, and so is safe to retry. */
   public boolean notCarriedOut;
 
   /** Whether a call with several HTTP requests has failed after one of them had succeeded. */
   public boolean partlyDone;
 
   /**
-   * Deletes the saved results of the call's SQL lookups, so that a retry reads current data. It
-   * does so only if the call has sent no write request to the external service. If the message
-   * fails after its call, this runs in the transaction that stores the message.
+   * Runs when a failed message is stored. Deletes the call's cached SQL results, so that the retry
+   * reads current data. Does nothing if the call has sent a write request.
    */
   public Runnable releaseRows = () -> {};
 
   /**
-   * Handles a message whose call began before the user removed {@code call.camel.yaml}. A saved
-   * response is still passed to the handler. Throws if there is none, but the call may have been
-   * made.
+   * Uses the saved response of a call whose {@code call.camel.yaml} has since been deleted. Throws
+   * if the call's outcome is unknown, because it can no longer be retried.
    *
    * @param storedResponse the saved response, or null
    * @param isOpen whether the external service may have acted on a request

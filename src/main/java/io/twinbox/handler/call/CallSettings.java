@@ -49,7 +49,7 @@ public final class CallSettings {
 
   private static final Pattern SSL_BUNDLE = Pattern.compile("sslBundle=([\\w.-]+)");
 
-  /** These settings are ignored, because they differ between the processes of one consumer. */
+  /** Left out when detecting changed call settings, because they can differ from pod to pod. */
   private static final Pattern IGNORED = Pattern.compile("twinbox\\..*|(?i:HOSTNAME|POD.NAME)");
 
   private final CamelContext camel;

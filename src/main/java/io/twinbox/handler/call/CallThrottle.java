@@ -16,12 +16,12 @@ import java.util.Set;
 import org.apache.hc.core5.http.HttpStatus;
 
 /**
- * Decides when the next message may call the external service, by handing out {@link Permit}s. A
- * message that waits for a permit occupies no worker, and is not acknowledged.
+ * Limits calls to an external service by handing out {@link Permit}s. A message that waits for a
+ * permit occupies no worker, and is not acknowledged.
  *
- * <p>If the route has one host, permits follow that host's {@link HostThrottle}. With several
- * hosts, a message's host is known only just before its request, and the message is stored if that
- * host is not ready. Calls that are made at most once also have a {@link LossLimit}.
+ * <p>Each host has a {@link HostThrottle}. If a route uses several hosts, the host is not known in
+ * advance, so its limit is checked just before the request. A message over that limit is stored for
+ * later. At-most-once calls also have a {@link LossLimit}.
  */
 public final class CallThrottle {
   private final InstantSource clock;
@@ -64,18 +64,14 @@ public final class CallThrottle {
   }
 
   /**
-   * Whether the newest waiting message should be the next to test if an unavailable host is back.
-   * The newest and the oldest message take turns, because the oldest may keep failing even after
-   * the host has recovered.
+   * Returns whether to send the newest message next during an outage. Retries alternate between the
+   * newest and the oldest message, because the oldest may fail even after the host has recovered.
    */
   public synchronized boolean newestIsNext() {
     return isUnavailable() && probesWithNewest;
   }
 
-  /**
-   * Whether the next permit goes to a stored message. Stored messages and new messages from Pub/Sub
-   * take turns.
-   */
+  /** Whether it is a stored message's turn to make a call, rather than a new message's. */
   public synchronized boolean storedAreNext() {
     return storedAreNext;
   }
@@ -128,9 +124,8 @@ public final class CallThrottle {
     }
 
     /**
-     * Waits until twinbox.consume.requests-per-second allows the call's next HTTP request. The
-     * first request never waits, because the permit has reserved its time slot. Later requests have
-     * priority over calls that have not started.
+     * Waits until the rate limit allows the call's next HTTP request. The first request need not
+     * wait, because it was already counted when the call was allowed to start.
      */
     @Override
     public void awaitSlot() {
@@ -148,8 +143,8 @@ public final class CallThrottle {
       synchronized (CallThrottle.this) {
         if (hasSeveralHosts && !name.equals(hostName)) {
           Instant now = clock.instant();
-          // This request goes to another host than the call's previous request. That earlier host
-          // must be up, or the call would have failed already, so record it as available.
+          // Record the previous request's host as available. If it were down, the route would not
+          // have reached this request.
           host.responded(now);
           host = hosts.computeIfAbsent(name, unknown -> new HostThrottle());
           Duration wait = Duration.between(now, host.nextCall(now));
@@ -182,7 +177,7 @@ public final class CallThrottle {
       }
     }
 
-    /** Records a failed call, and returns when its message is tried again. */
+    /** Records a failed call, and returns the retry policy for its message. */
     Retry failed(MessageInfo message, CallException failure) {
       boolean isLost = atMostOnce && failure.mayHaveBeenMade();
       if (!isLost && !failure.isOutage() && failure.status() == 0) {
@@ -204,8 +199,8 @@ public final class CallThrottle {
           return Retry.COUNTED;
         }
         probesWithNewest ^= !stored;
-        // If only this message keeps failing, do not slow down other calls to the host. But do slow
-        // down on its first HTTP 429, because retries alone can exceed the host's rate limit.
+        // One failing message should not slow down all calls to the host. Its first HTTP 429 is an
+        // exception, because that may mean that the host's rate limit is exceeded.
         if ((failure.isRateLimit() && limitedBefore.add(message.key()))
             || !host.failsAlone(message)) {
           host.noteRetryAfter(hostName, message, failure, now);
@@ -216,9 +211,8 @@ public final class CallThrottle {
     }
 
     /**
-     * Gives the permit back, so that another message can call instead. Does nothing if the call has
-     * already been counted as a success or failure of the host. A request that was sent still
-     * counts towards the limit on requests per second.
+     * Gives the permit back, so that another message can make a call. Does nothing if this call's
+     * outcome has already been recorded.
      */
     public void release() {
       synchronized (CallThrottle.this) {
@@ -229,8 +223,7 @@ public final class CallThrottle {
         if (!hasUsedSlot) {
           slots.cancelReservation(clock.instant());
         }
-        // Stored messages and Pub/Sub messages take turns to call the external service. Returning
-        // an unused permit does not cost a turn.
+        // Stored and new messages take turns to make calls. None was made, so give the turn back.
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());
         losses.refund();

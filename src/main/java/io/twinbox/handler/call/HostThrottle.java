@@ -35,8 +35,8 @@ final class HostThrottle {
   private final Set<String> failing = new HashSet<>();
 
   /**
-   * When each message may be retried, according to the Retry-After headers since the last
-   * successful call. Indexed by ordering key or, without one, by message key.
+   * The retry times that the host has requested with Retry-After since its last success. The map's
+   * key is the message's ordering key, or its message key if it has none.
    */
   private final Map<String, Instant> askedToWait = new HashMap<>();
 
@@ -73,7 +73,7 @@ final class HostThrottle {
     limit.accepted();
   }
 
-  /** Whether other messages have succeeded since this one last failed. */
+  /** Returns whether a call to this host has succeeded since the given message last failed. */
   boolean failsAlone(MessageInfo message) {
     return message.failedAt() != null && !lastSuccess.isBefore(message.failedAt());
   }
@@ -102,7 +102,7 @@ final class HostThrottle {
     if (askedToWait.size() < PAUSE_THRESHOLD) {
       return;
     }
-    // Ignore the two longest Retry-After times, because each may concern only one customer.
+    // Pause only as long as several responses ask, as one long delay may concern just one customer.
     Instant end =
         askedToWait.values().stream().sorted().toList().get(askedToWait.size() - PAUSE_THRESHOLD);
     limit.pauseUntil(end);

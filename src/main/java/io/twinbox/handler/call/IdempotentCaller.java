@@ -116,15 +116,16 @@ public class IdempotentCaller {
   }
 
   /**
-   * Records that the external service may already have been called for a republished event, at
-   * {@code since} or later. A database restore may have erased the record of that call.
+   * Records that a republished event's call may already have been made, because a database restore
+   * may have erased the call's record. {@code since} is the earliest possible time of that call.
    */
   public void republished(String key, String since) {
     openCalls.republished(key, since);
   }
 
   /**
-   * Makes the call, unless its response is stored, or the message is a duplicate or is held back.
+   * Calls the external service for a message. Skips the call if the message is a duplicate, must
+   * wait for an earlier message, or already has a stored response.
    *
    * @param request fills the Camel message that the call's route starts with
    * @param tables runs the call's SQL lookups against the consumer's tables
@@ -142,8 +143,8 @@ public class IdempotentCaller {
             : openCalls.begin(message, version, settings.hash());
     if (recorded != null) {
       outcome.began = recorded.began();
-      // The response may be saved both with the stored message and in the table of calls. Prefer
-      // the table of calls, because an operator may have corrected the response there.
+      // Prefer the response in the call's record to the stored message's copy, because an operator
+      // may have corrected it.
       outcome.response = recorded.response() == null ? outcome.response : recorded.response();
     }
     if (recorded == null || outcome.response != null) {
@@ -200,9 +201,8 @@ public class IdempotentCaller {
   }
 
   /**
-   * Returns the error text for a call that an operator has to resolve. If one of the call's
-   * requests has succeeded, the text says so first. Failures are grouped by how their text begins,
-   * so such calls are listed separately.
+   * Returns the error text for a call that an operator has to resolve. Partly completed calls get
+   * their own opening sentence, because reports group failures by how the text begins.
    */
   private static String leftToOperator(String error, boolean partlyDone) {
     return partlyDone

@@ -24,7 +24,7 @@ final class KeySuffix {
 
   private KeySuffix() {}
 
-  /** Returns the idempotency key's suffix. Null if it varies or the call has several requests. */
+  /** Returns the fixed text that the route appends to idempotency keys, or null if unknown. */
   static String of(CamelContext camel, List<RouteDefinition> routes) {
     List<String> keys =
         Steps.of(routes).stream()
@@ -36,8 +36,8 @@ final class KeySuffix {
       return null;
     }
     if (keys.isEmpty()) {
-      // No step changes the idempotency key header. But an expression that reads the key might
-      // append something to it, in which case the key's suffix is unknown.
+      // No step sets the idempotency key header. Still return null (suffix unknown) if an
+      // expression uses the key, because the expression might append to it.
       return Steps.of(routes).stream()
               .flatMap(step -> Steps.expressions(step).stream())
               .map(Steps::text)

@@ -15,7 +15,7 @@ final class LossLimit {
   private static final int MAX_CREDIT = 5;
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
 
-  /** Retry a failing service within five minutes, or the alert TwinboxCallsFailing clears. */
+  /** Under five minutes, or the alert TwinboxCallsFailing would clear between two retries. */
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(4);
 
   private int credit = MAX_CREDIT;
@@ -36,7 +36,7 @@ final class LossLimit {
     }
   }
 
-  /** Stops counting a call as a possible loss. Use only if the service certainly did not act. */
+  /** Stops counting a call against the limit. Use only if the service did not act on it. */
   void refund() {
     credit = Math.min(credit + 1, MAX_CREDIT);
   }

@@ -77,7 +77,7 @@ class OpenCalls {
       String keptRows,
       String doubt) {}
 
-  /** Records a new attempt. Returns null if no call may be made, as for a duplicate message. */
+  /** Records the start of a call. Returns null if it must not be made, as for a duplicate. */
   CallRecord begin(MessageInfo message, RouteVersion routeVersion, String settingsVersion) {
     return jdbc.sql(begin)
         .param("consumer", consumer)

@@ -18,7 +18,7 @@ final class RequestSlots {
    */
   private static final double MARGIN = 1.15;
 
-  /** How long a missed or cancelled time slot of the rate limiter remains usable. */
+  /** How late a request may still use a time slot that the rate limiter has left unused. */
   private static final Duration SLACK = Duration.ofMillis(60);
 
   private long periodNanos;
@@ -26,7 +26,7 @@ final class RequestSlots {
   private Instant notBefore = Instant.EPOCH;
   private Instant spareUntil = Instant.EPOCH;
 
-  /** Sets the rate of all pods together, and this pod's position among them, counted from 0. */
+  /** Divides the request rate among the pods. {@code position} is this pod's index, from 0. */
   void share(double perSecond, int pods, int position) {
     long slot = (long) (1e9 * MARGIN / perSecond);
     periodNanos = slot * pods;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * A fingerprint of the steps of {@code call.camel.yaml}. Any step may affect the idempotency key,
- * which can be in any header or in the body.
+ * A fingerprint that detects edits to {@code call.camel.yaml}. It covers all steps, because any of
+ * them could change the idempotency key.
  *
  * @param hash the hash of the steps. Databases store it, so its calculation must not change
  * @param oneSuffix whether at most one step sets the header Idempotency-Key
@@ -31,11 +31,10 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
   /**
-   * Computes a hash of a consumer's call route. A call is retried only if this hash is unchanged.
+   * Hashes a consumer's call route, so that a call is not retried with a changed route.
    *
-   * <p>If the route derives its idempotency key from the request body, the hash deliberately
-   * differs from that of Twinbox 0.6.0. That version escapes bodies differently, so a retry across
-   * versions could send a different key.
+   * <p>A route that computes its idempotency key from the request body counts as changed since
+   * Twinbox 0.6.0, because that version escaped bodies differently.
    */
   static RouteVersion of(ConsumerFolder folder) {
     RouteVersion version = of(folder.callRoutes(), folder.callFiles());

@@ -64,8 +64,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   }
 
   /**
-   * Rejects functions that truncate decimals. Applies only in {@link StrictMode}, because a
-   * deployed handler may receive only integers, and should keep running.
+   * Rejects functions that truncate decimals. Only the command {@code check} does so, because such
+   * a function is harmless in a deployed handler that receives only integers.
    */
   private void requireDecimals(String text) {
     Matcher inexact = WHOLE_NUMBERS.matcher(text);

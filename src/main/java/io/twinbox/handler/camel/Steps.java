@@ -147,7 +147,7 @@ public final class Steps {
         : step.getParent().getOutputs();
   }
 
-  /** Returns the steps of each `when` branch, and last the steps of `otherwise`, possibly none. */
+  /** Returns the steps of each branch. A missing {@code otherwise} counts as an empty branch. */
   public static List<List<ProcessorDefinition<?>>> branches(ChoiceDefinition choice) {
     List<List<ProcessorDefinition<?>>> branches = new ArrayList<>();
     choice.getWhenClauses().forEach(when -> branches.add(when.getOutputs()));

@@ -3,8 +3,8 @@ package io.twinbox.handler.camel;
 import org.apache.camel.CamelContext;
 
 /**
- * A mode in which loading a route also reports mistakes that would affect only some messages. The
- * command {@code check} turns the mode on.
+ * Turns on extra validation of routes for the command {@code check}. It finds mistakes that affect
+ * only some messages, such as a function that truncates decimals.
  */
 public final class StrictMode {
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 record Operand(int start, int end, Use use) {
 
   enum Use {
-    /** The SQL parameter by itself is one side of a comparison. */
+    /** The SQL parameter is compared directly, as in {@code amount = ?}. */
     COMPARED,
     /** The SQL parameter is passed directly to a function, as in {@code round(?)}. */
     ARGUMENT,
@@ -25,7 +25,7 @@ record Operand(int start, int end, Use use) {
     OTHER
   }
 
-  /** Matches SQL functions that return one of their arguments, or a sum or an array of them. */
+  /** Matches SQL functions whose result type follows from the type of their arguments. */
   private static final Pattern PASS_THROUGH_FUNCTIONS =
       Pattern.compile("coalesce|nullif|greatest|least|abs|sum|min|max|array(_append|_prepend)?");
 
@@ -76,8 +76,8 @@ record Operand(int start, int end, Use use) {
   }
 
   /**
-   * Scans the tokens left or right, and returns the last index before the enclosing bracket. With
-   * {@code toBoundary}, the scan also stops at a comma, comparison or keyword.
+   * Returns the index of the outermost token of the current expression, in the direction {@code
+   * step}. The expression ends at its bracket or, with {@code toBoundary}, at a {@link #BOUNDARY}.
    */
   private static int extend(List<MatchResult> tokens, int from, int step, boolean toBoundary) {
     int depth = 0;

@@ -39,14 +39,13 @@ public final class ParameterTypes {
   private static final List<String> CANDIDATES =
       List.of("numeric", "int4", "text", "bool", "jsonb", "bytea", "uuid", "timestamptz", "_text");
 
-  /** Types that are unsafe to guess (a timestamp may be a date), and the CAST to suggest. */
+  /** Parameter types that we could guess wrongly, each with the CAST that the user must write. */
   private static final Map<String, String> GUESSES =
       Map.of("timestamptz", "timestamptz", "_text", "text[]");
 
   /**
-   * A deliberately wrong parameter type, which provokes an error that names the target column's
-   * type. It is inet because PostgreSQL can add an inet to an integer. So even {@code SET stock =
-   * stock + :#n} fails only at the assignment to the column.
+   * A deliberately wrong parameter type, so that PostgreSQL's error reveals the column's type. With
+   * inet, this works even for {@code SET stock = stock + :#n}, as integer + inet is valid.
    */
   static final String PROBE_TYPE = "inet";
 
@@ -107,8 +106,8 @@ public final class ParameterTypes {
   }
 
   /**
-   * Returns whether the parameter types and the tables' columns are unchanged. Parsing the
-   * statement locks the tables, so no migration can alter them until the transaction ends.
+   * Returns whether the cached parameter types still match the database. As a side effect, this
+   * locks the statement's tables against migrations until the transaction ends.
    */
   boolean isCurrent(Connection database) throws SQLException {
     return description.equals(describe(database, jdbc, description.declared()))
@@ -120,8 +119,8 @@ public final class ParameterTypes {
   }
 
   /**
-   * Returns PostgreSQL's error for the statement with untyped parameters, or null. This matters for
-   * SQL that runs without Twinbox's type inference, such as an operator's repair commands.
+   * Returns the error that PostgreSQL reports if no parameter types are declared, or null. Some
+   * SQL, such as an operator's repair commands, runs that way.
    */
   public ServerErrorMessage untypedError() {
     return untypedError == null || UNDETERMINED.equals(untypedError.getSQLState())
@@ -203,8 +202,8 @@ public final class ParameterTypes {
   }
 
   private boolean isAboutTarget(ServerErrorMessage error) {
-    // Parameters are given the wrong type inet on purpose, so that PostgreSQL's error names the
-    // column's type. A subtraction does so with "operator does not exist: integer - inet".
+    // To learn a column's type, the caller provokes a type error by casting a value to inet. In a
+    // subtraction, that error reads "operator does not exist: integer - inet".
     boolean subtracted =
         error.getMessage().endsWith(" - " + PROBE_TYPE)
             && !LITERAL_MINUS.matcher(statement.code()).find();
@@ -234,8 +233,8 @@ public final class ParameterTypes {
     if (known == null) {
       known = describe(database, jdbc, with(description.declared(), i, type));
       if (type(i).equals("text") && !type.equals(PROBE_TYPE) && use(i) != Use.COMPARED) {
-        // PostgreSQL may reject the new type only because a subquery returns this parameter for
-        // comparison with another that is still text. So try the type for the others too.
+        // The query may compare this parameter with another one, through a subquery. Their types
+        // must then match, so try the new type for the other parameters too.
         known = complete(database, known, List.of(type), new HashSet<>());
       }
       alternatives.get(i).put(type, known);

@@ -88,7 +88,6 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
     }
   }
 
-  /** The values that Camel hands from {@link #createPopulateIterator} to populateStatement. */
   private record Arguments(String sql, List<Object> values) {}
 
   private Parsed parse(String sql) {

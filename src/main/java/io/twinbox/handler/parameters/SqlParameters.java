@@ -125,7 +125,7 @@ public record SqlParameters(String sql, char mark, List<Placeholder> all) {
     return IN_LIST.matcher(sql.substring(0, value.start())).matches();
   }
 
-  /** Returns whether parameter i and the next are compared without a cast, as {@code :#a < :#b}. */
+  /** Returns whether parameters i and i + 1 form an uncast comparison like {@code :#a < :#b}. */
   public boolean isOrderedWithoutType(int i) {
     return i + 1 < all.size()
         && sql.substring(all.get(i).end(), all.get(i + 1).start()).matches("\\s*[<>]=?\\s*")

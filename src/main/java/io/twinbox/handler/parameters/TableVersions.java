@@ -11,10 +11,7 @@ record TableVersions(String tables, String columns) {
 
   private static final String READ = SqlResources.read("sql/consume/table-versions.sql");
 
-  /**
-   * Reads the current columns of the given tables. If {@code tables} is null, finds the statement's
-   * tables among those that PostgreSQL locked when it parsed the statement.
-   */
+  /** Reads the columns of {@code tables} or, if that is null, of the statement's tables. */
   static TableVersions read(Connection database, String statement, String tables)
       throws SQLException {
     try (PreparedStatement query = database.prepareStatement(READ)) {

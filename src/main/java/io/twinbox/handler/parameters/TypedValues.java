@@ -25,11 +25,10 @@ import org.springframework.jdbc.core.SqlTypeValue;
 import org.springframework.jdbc.core.StatementCreatorUtils;
 
 /**
- * Converts one message's values to the types of a statement's parameters, and rejects values that
- * do not fit. If a parameter has no definite type, a number or numeric string is bound as an exact
- * decimal, and any other value keeps its own type.
+ * Converts a message's values to the types of an SQL statement's parameters, and rejects values
+ * that do not fit. If a parameter's type is unknown, numeric values are bound as exact decimals.
  *
- * @param values one value for each parameter, which is a list for {@code :#in:name}
+ * @param values one value for each parameter. The value of {@code :#in:name} is a list
  */
 record TypedValues(
     SqlParameters statement, ParameterTypes types, List<Object> values, Connection database) {
@@ -54,9 +53,8 @@ record TypedValues(
   private record Literal(String text, String type) {}
 
   /**
-   * Binds the values to the statement. Returns false if converting a value to its parameter's
-   * cached type may have lost information. The caller must then check that no migration has changed
-   * the types since they were cached.
+   * Binds the values, using cached parameter types. Returns false if a conversion may have lost
+   * information, so that the caller can check whether the cached types are out of date.
    */
   boolean bindTo(PreparedStatement prepared) throws SQLException {
     BitSet compared = comparedNumbers();
@@ -85,8 +83,8 @@ record TypedValues(
   }
 
   /**
-   * Returns whether converting a value to its parameter's cached SQL type lost nothing. Such a
-   * value is safe to bind even if a migration has since changed the column's type.
+   * Returns whether the value was converted to its SQL type without loss. If so, it is safe to bind
+   * even if a migration has changed the column's type since that type was cached.
    */
   private boolean isUnchanged(int i, Object value, Literal literal) {
     String text = literal.text();
@@ -187,17 +185,15 @@ record TypedValues(
   }
 
   /**
-   * Binds a value with its own type instead of the inferred type, if the statement allows that. For
-   * example, {@code tags || :#tag} then appends a string instead of parsing it as an array, and
-   * {@code list -> :#n} uses a number as an array index instead of a JSON key.
+   * Prefers the value's Java type to the type that PostgreSQL infers. For example, {@code tags ||
+   * :#tag} should append a string, but PostgreSQL would try to parse the string as an array.
    */
   private Object convertOther(int i, String type, Object value) throws SQLException {
     if (type.startsWith("_") && INTEGER_BITS.containsKey(type.substring(1)) && isNumber(value)) {
       return number(i, type.substring(1), value.toString());
     }
     if (value instanceof String string) {
-      // Bind a string as varchar only where PostgreSQL expects an array or concatenates values.
-      // Elsewhere, varchar would make a comparison with a citext column case-sensitive.
+      // Avoid varchar where possible, because it makes comparisons with citext case-sensitive.
       boolean mayDiffer = type.startsWith("_") || types.use(i) == Use.JOINED;
       return type.equals("text") || mayDiffer && types.accepts(database, i, "varchar")
           ? value
@@ -216,9 +212,8 @@ record TypedValues(
   }
 
   /**
-   * Converts a number for a parameter that PostgreSQL infers as an integer. PostgreSQL does so even
-   * in {@code :#total > 0}, where the value may be 19.99. The number is therefore bound as a
-   * decimal where needed, but a fraction is rejected if an integer column would just round it.
+   * Converts a number for a parameter whose inferred type is an integer. The number may still be a
+   * fraction, such as 19.99 in {@code :#total > 0}. Throws if an integer column would round it.
    */
   private Object number(int i, String integer, String text) throws SQLException {
     BigDecimal number = parse(text);
@@ -236,8 +231,8 @@ record TypedValues(
     } else if (types.mayBeDivided(i)) {
       decimal = !types.isStoredAsInteger(database, i);
     } else {
-      // Bind a whole number as an integer, so that PostgreSQL can use an index. There are two
-      // exceptions: multiplying integers could overflow, and 2.00 would lose its decimal places.
+      // Prefer to bind a whole number as an integer, so that PostgreSQL can use an index. Use a
+      // decimal if a multiplication could overflow, or to keep the decimal places of 2.00.
       decimal = scaled || number.scale() > 0;
     }
     if (decimal && types.accepts(database, i, "numeric")) {
@@ -262,8 +257,8 @@ record TypedValues(
   }
 
   /**
-   * Converts a date or time. Rejects a time that lacks a zone which the SQL type needs, or has a
-   * zone which the type would drop. An explicit CAST in the SQL allows both.
+   * Converts a date or time. A time must have a time zone if and only if its SQL type has one,
+   * unless the SQL casts the parameter explicitly.
    */
   private Object time(int i, String type, String text) throws SQLException {
     if (!type.equals("time") && !type.equals("timetz") && !hasUnambiguousDate(text.strip())) {
@@ -294,7 +289,7 @@ record TypedValues(
     return digits == 4 || digits == 8 || NAMED_MONTH.matcher(text).matches();
   }
 
-  /** Returns whether the text has a time zone, meaning anything but AM or PM after the time. */
+  /** Returns whether a timestamp has a time zone. Any suffix other than AM or PM counts as one. */
   private static boolean hasZone(String text) {
     int i = text.indexOf(':') >= 0 ? text.indexOf(':') : text.indexOf('T') + 1;
     while (i > 0 && i < text.length()) {
@@ -334,7 +329,7 @@ record TypedValues(
     return whole != null ? whole : value.toString();
   }
 
-  /** Returns whether the SQL takes raw bytes, as md5 does. If not, bytes are decoded as text. */
+  /** Returns whether to bind a byte array to this parameter as it is, rather than as text. */
   private boolean takesBytes(int i, String type) throws SQLException {
     return type.equals("bytea")
         || type.equals(ParameterTypes.ANY)
@@ -343,7 +338,7 @@ record TypedValues(
             && !types.accepts(database, i, ParameterTypes.PROBE_TYPE);
   }
 
-  /** A string counts as a number only in plain decimal notation: 007 and 1e5 are ids. */
+  /** Strings such as "007" and "1e5" do not count as numbers, because they are probably ids. */
   private static boolean isNumber(Object value) {
     if (!(value instanceof String text)) {
       return value instanceof Number;

@@ -13,7 +13,6 @@ import org.apache.camel.component.sql.SqlHelper;
 /** Finds the value of a named parameter in a message. */
 final class ValueSource {
 
-  /** The exchange property that lists the bodies of type Map that earlier SQL steps received. */
   private static final String EARLIER_BODIES = "twinboxEarlierBodies";
 
   private static final Pattern PATH =
@@ -40,7 +39,7 @@ final class ValueSource {
     if (exchange.getMessage().getBody() instanceof Map<?, ?> body) {
       List<?> earlier = earlierBodies(exchange);
       if (earlier.isEmpty() || earlier.get(earlier.size() - 1) != body) {
-        // Copy the list of earlier bodies, because the sub-exchanges of a `split` share it.
+        // Append to a copy, because all branches of a Camel `split` share the original list.
         List<Object> bodies = new ArrayList<>(earlier);
         bodies.add(body);
         exchange.setProperty(EARLIER_BODIES, bodies);
@@ -52,7 +51,6 @@ final class ValueSource {
     return exchange.getProperty(EARLIER_BODIES) instanceof List<?> bodies ? bodies : List.of();
   }
 
-  /** Returns the parameter's value. In an SQL batch, {@code body} is one element of the batch. */
   Object value(Exchange exchange, Object body) {
     if (!name.startsWith("$")) {
       return body instanceof Map<?, ?> fields && fields.containsKey(name)
@@ -96,9 +94,9 @@ final class ValueSource {
   }
 
   /**
-   * Returns the header or variable with the SQL parameter's name. Throws if that is a Pub/Sub
-   * attribute, and the payload had a different value under the same name. Otherwise the parameter
-   * would silently change its value once a query result replaces the payload as the body.
+   * Returns the header or variable with the SQL parameter's name. Throws if a Pub/Sub attribute
+   * would silently be used in place of a payload field with the same name. That can happen after a
+   * query result has replaced the payload.
    */
   private Object headerOrVariable(Exchange exchange, Object body) {
     if (!SqlHelper.hasParameter(name, exchange, body)) {

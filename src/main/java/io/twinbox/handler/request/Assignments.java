@@ -35,7 +35,7 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
           "header.camelhttpquery", Format.QUERY,
           "header.camelhttprawquery", Format.QUERY);
 
-  /** Returns how to escape a header that is part of the URL, or null for any other header. */
+  /** Returns the escaping rules for a Camel header that sets part of the URL, or else null. */
   public static Format urlFormat(String name) {
     return URL_HEADERS.get(name.toLowerCase(Locale.ROOT));
   }
@@ -76,8 +76,8 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
   }
 
   /**
-   * Returns the names of the headers, variables and properties that are set by a matching
-   * assignment, or are computed from one that is.
+   * Returns the names of the headers, variables and properties whose value comes, directly or
+   * indirectly, from an assignment that {@code test} accepts.
    */
   public Set<String> madeOf(BiPredicate<String, ExpressionDefinition> test) {
     Set<String> names = new HashSet<>();

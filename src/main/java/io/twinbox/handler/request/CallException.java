@@ -34,7 +34,7 @@ public final class CallException extends RuntimeException {
     return outage;
   }
 
-  /** Returns whether the status is 429, or 403 with Retry-After (which sets {@code outage}). */
+  /** Returns whether the service reported a rate limit: status 429, or 403 with Retry-After. */
   public boolean isRateLimit() {
     return status == HttpStatus.SC_TOO_MANY_REQUESTS
         || (status == HttpStatus.SC_FORBIDDEN && outage);

@@ -47,8 +47,8 @@ record Credential(
   }
 
   /**
-   * Aborts the call if a step other than an HTTP or log step reads the secret header. That step
-   * would get this placeholder object instead of the secret.
+   * Aborts the call if a step reads the secret header as ordinary data, because the step would get
+   * this placeholder object instead of the secret. HTTP and log steps are exempt.
    */
   void refuseAsData() {
     if (!IS_PASSED_ON.get()) {

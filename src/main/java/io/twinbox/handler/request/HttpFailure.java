@@ -74,8 +74,8 @@ final class HttpFailure {
     }
     int status = response.getStatusCode();
     if (status == CONFLICT) {
-      // Even on a first attempt, the service may respond that the request is already in progress.
-      // Pub/Sub may have delivered the message twice, and the other copy may have been faster.
+      // Retry after an "already in progress" response even on the first attempt, because a
+      // duplicate of this message may be sending the same request.
       return bodyContains(response, IN_PROGRESS)
           || maybeBusy && !(expectsConflict || bodyContains(response, EXISTS));
     }

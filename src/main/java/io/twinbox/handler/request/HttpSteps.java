@@ -63,10 +63,7 @@ public final class HttpSteps {
     };
   }
 
-  /**
-   * Watches for reads of missing fields in steps that set a header, variable, property or body.
-   * Conditions and log steps are not watched, so they may read a field that does not exist.
-   */
+  /** Detects when a step builds a header, variable, property or body from a missing field. */
   private static InterceptStrategy requiredFields() {
     return (camel, node, target, next) ->
         node instanceof ProcessorDefinition<?> step
@@ -109,9 +106,8 @@ public final class HttpSteps {
   }
 
   /**
-   * Watches an `enrich` step that sends a request. Normally, a response is never sent on as the
-   * next request's body. But an aggregation strategy builds a new body on purpose, so that body may
-   * be sent.
+   * Watches the request of an {@code enrich} step. If the step has an aggregation strategy, the
+   * next request may send the resulting body, because it is no longer just a leftover response.
    */
   private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
     Watcher request = request(camel, step.getExpression().getExpression());

@@ -63,9 +63,9 @@ public final class IdempotencyKeys {
   }
 
   /**
-   * Encodes header values that the HTTP client would corrupt. If such a value is an idempotency
-   * key, it is hashed instead, to keep it short and unique. Never change an idempotency key that
-   * can be sent as it is, or a retry after an upgrade could charge a customer twice.
+   * Encodes header values that the HTTP client would corrupt, or hashes them if they are
+   * idempotency keys. All other keys must stay as earlier versions sent them, or a retry after an
+   * upgrade could charge a customer twice.
    */
   static void encode(ClassicHttpRequest request, String eventKey) {
     for (Header header : request.getHeaders()) {

@@ -20,7 +20,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
  */
 public final class Lookups {
 
-  /** Queries the consumer's tables, and stores a call's progress. Handler tests store nothing. */
+  /** The database access of a call route. The default methods save nothing, for use in tests. */
   public interface Database {
 
     /** Runs the query in a transaction that is rolled back. */
@@ -90,14 +90,14 @@ public final class Lookups {
   }
 
   /**
-   * Switches to finding saved SQL results by their parameters instead of their position. This is
-   * needed after an HTTP GET, because a retry may get another response and so run other queries.
+   * Notes that the route has sent a GET. On a retry, a different response may lead to different SQL
+   * queries. So from now on, match saved query results by their parameters, not by their order.
    */
   void afterGet() {
     mayTakeOtherPath = true;
   }
 
-  /** Stores new lookup results, before a request with side effects and before the handler runs. */
+  /** Saves the results of new SQL lookups, so that a retry of the call uses the same values. */
   void keep() {
     if (!notYetKept.isEmpty()) {
       database.keep(JSON.valueToTree(notYetKept).toString());

@@ -57,7 +57,7 @@ final class RequestMessage {
     Message message = exchange.getMessage();
     Withheld response = null;
     if (message.getBody() == encoded) {
-      // No response has replaced the encoded request body, so put back its unencoded form.
+      // The body is still the encoded request, so undo the encoding for the route's next steps.
       message.setBody(body);
     } else {
       response = new Withheld(message.getBody(), observed.hasBody() ? payload : body);
@@ -67,8 +67,8 @@ final class RequestMessage {
   }
 
   /**
-   * Returns the idempotency key for the route's next steps. The key is reset after each request
-   * with side effects, so that suffixes which the route appends do not pile up (key-a-b).
+   * Returns the idempotency key for the route's next request. After a request with side effects,
+   * this is the original key again, so that suffixes added by the route do not accumulate.
    */
   private Object nextKey(ObservedRequest observed) {
     return observed.isLookup()

@@ -27,9 +27,9 @@ public class RequestRunner {
   }
 
   /**
-   * Runs the call, and returns its response, or null if the route sent no request and set no body.
+   * Runs call.camel.yaml and returns the response, or null if there is none.
    *
-   * @param fill copies the delivered message into the Camel message that the route receives
+   * @param fill sets the body and headers with which the route starts
    */
   public String run(Consumer<Message> fill, RequestSequence call) {
     Exchange exchange = new DefaultExchange(routes.getCamelContext());

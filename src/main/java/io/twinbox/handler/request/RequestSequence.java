@@ -68,10 +68,10 @@ public final class RequestSequence {
   private boolean outage;
   private RuntimeException localFailure;
 
-  /** The last error response whose status the route has declared as not worth a retry. */
+  /** The last HTTP error whose status code the route marks as non-retryable. */
   private Exception finalRefusal;
 
-  /** The last request's host, for errors. Null unless the URL came from the header CamelHttpUri. */
+  /** The host to name in error messages, or null if the request did not use CamelHttpUri. */
   private String chosenHost;
 
   private Throttle throttle = new Throttle() {};
@@ -118,14 +118,14 @@ public final class RequestSequence {
     }
   }
 
-  /** Runs a lookup whose result is not saved for later attempts. */
+  /** Runs a call's SQL query without saving the result, so that a retry reads fresh data. */
   String readAfresh(ConnectionCallback<String> query) {
     return database.query(query);
   }
 
   /**
-   * Fails the call after a local error, such as a failed SQL query. The route must not catch the
-   * error and continue, because it could then send different requests than a retry would.
+   * Fails the call after an error inside Twinbox, such as a failed SQL query. The route cannot
+   * ignore the error, because it might then send different requests than a retry would.
    */
   private RuntimeException failLocally(RuntimeException failure) {
     fatal = failure;
@@ -198,8 +198,8 @@ public final class RequestSequence {
   }
 
   /**
-   * Deletes the lookup results that this attempt has saved, so that a retry reads current rows.
-   * Results are kept if the external service may have acted on a request built from them.
+   * Deletes the saved results of the call's SQL queries, so that a retry reads current data. Keeps
+   * them if a request may have taken effect, because the retry must then send the same request.
    */
   public void releaseRows() {
     lookups.release();
@@ -287,9 +287,8 @@ public final class RequestSequence {
     }
 
     /**
-     * Asks the throttle for permission to send the request. A postponed call starts again from its
-     * first request. So an at-most-once call must not be postponed once the service may have acted
-     * on one of its requests.
+     * Asks the throttle for permission to send the request. The throttle must not postpone an
+     * at-most-once call halfway, because the retry would send the earlier requests again.
      */
     private void admit(ClassicHttpRequest request) {
       String host =
@@ -338,7 +337,7 @@ public final class RequestSequence {
         finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
-      // There is no exception for an HTTP error status that the step is configured to accept.
+      // This is null even for an HTTP error status, if the step is configured to accept it.
       Exception rejected = exchange.getException();
       if (serviceMayHaveActed(rejected)) {
         mayHaveBeenMade = true;

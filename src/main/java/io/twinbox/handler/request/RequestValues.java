@@ -130,9 +130,8 @@ final class RequestValues {
   }
 
   /**
-   * Turns off Camel's trimming and pretty-printing of a template's result. {@link Texts} remembers
-   * for each String object which parts need escaping. Both options would create a new String, and
-   * so lose that information.
+   * Stops Camel from trimming or pretty-printing a rendered template. Both would copy the string,
+   * and {@link Texts} knows which parts to escape only for the original String object.
    */
   private static void keepPieces(ExpressionDefinition value) {
     if (value instanceof SimpleExpression simple) {
@@ -141,7 +140,7 @@ final class RequestValues {
     }
   }
 
-  /** Wraps an expression's evaluation, but keeps its source text for Hawtio to display. */
+  /** Decorates an expression without changing the source text that the console shows. */
   private void wrap(ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
     Expression wrapped = wrapper.apply(value.createExpression(camel));
     wrapped.init(camel);

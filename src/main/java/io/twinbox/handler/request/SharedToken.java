@@ -21,10 +21,10 @@ final class SharedToken {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The longest wait before replacing a rejected token. Some issuers allow only 1,000 a month. */
+  /** The longest backoff between OAuth2 token requests. Issuers may allow only 1,000 a month. */
   private static final long MAX_PAUSE_SECONDS = 600;
 
-  /** The backoff is short, because failed token requests do not use up the issuer's quota. */
+  /** The longest wait after a failed token request. It is short, as failures use up no quota. */
   private static final long MAX_PAUSE_AFTER_FAILURE_SECONDS = 30;
 
   private final InstantSource clock;

@@ -7,21 +7,20 @@ import org.apache.camel.Message;
 import org.apache.camel.util.CaseInsensitiveMap;
 
 /**
- * Keeps headers and bodies from being sent to an external service by accident. This covers the
- * Pub/Sub attributes, which any publisher can set, and whatever the previous request and response
- * have left in the Camel message. The route can still read these values.
+ * The headers and body that a route can read, but that its next HTTP request must not send. This
+ * keeps untrusted Pub/Sub attributes and leftovers of earlier requests from reaching the service.
  *
- * <p>The record is immutable, because the sub-exchanges of a {@code split} share it.
+ * <p>The record is immutable, because the branches of a {@code split} share it.
  *
- * @param headers the headers that must not be sent, by case-insensitive name
+ * @param headers the headers, by case-insensitive name
  * @param body the previous response's body, or null
  */
 record WithheldValues(Map<String, Object> headers, Withheld body) {
 
-  /** A value that the next request must not send, and the replacement to send instead. */
+  /** A leftover header or body, such as a response, and what to send in its place. */
   record Withheld(Object value, Object replacement) {
 
-    /** Uses ==, because an equal copy was set by the route on purpose, and must be sent. */
+    /** Compares by identity, to notice when the route has set an equal value on purpose. */
     boolean is(Object current) {
       return value == current;
     }
@@ -72,7 +71,7 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Lets the next request send headers that the route has set, even to their existing values. */
+  /** Lets the next request send these headers, because the route has set them explicitly. */
   void keepHeaders(Exchange exchange, List<String> names) {
     if (names.stream().anyMatch(headers::containsKey)) {
       Map<String, Object> others = new CaseInsensitiveMap(headers);
@@ -81,12 +80,12 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
     }
   }
 
-  /** Allows sending the body once a step has set it explicitly, even to the previous response. */
+  /** Lets the next request send the current body, because a route step has set it on purpose. */
   void keepBody(Exchange exchange) {
     exchange.setProperty(PROPERTY, new WithheldValues(headers, null));
   }
 
-  /** Prevents a parsed HTTP response from being sent as the body of the next request. */
+  /** Notes that a response has been parsed, so that the next request does not send the result. */
   void parsed(Exchange exchange, Object original) {
     if (body != null && body.is(original)) {
       Withheld response = new Withheld(exchange.getMessage().getBody(), body.replacement);
@@ -113,10 +112,10 @@ record WithheldValues(Map<String, Object> headers, Withheld body) {
   }
 
   /**
-   * Puts back the headers that were removed for a request, so that later steps can read them. Also
-   * records which values the next request must not send.
+   * Puts back the headers that were removed before an HTTP request, so that later steps can read
+   * them. They are still kept out of the next request.
    *
-   * @param key the idempotency key that the route sees from now on
+   * @param key the idempotency key for the following steps
    * @param response the response's body, or null if the message's body is not a response
    */
   static void afterRequest(Exchange exchange, Sent sent, Object key, Withheld response) {

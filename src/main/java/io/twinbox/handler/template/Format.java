@@ -8,9 +8,6 @@ import java.util.List;
 
 /**
  * The formats of a request's URL and body, each with its own rules for escaping inserted values.
- *
- * <p>One template's result can be inserted into another template, where its position decides
- * whether it is escaped. For example, JSON is escaped between quotes, and stays JSON elsewhere.
  */
 public enum Format {
   JSON,
@@ -21,10 +18,10 @@ public enum Format {
   URI;
 
   /**
-   * The position of a piece within a template, described by the text before and after the piece.
+   * The text that surrounds a part of a template.
    *
    * @param before the preceding text, with a placeholder for each inserted value
-   * @param isNested whether the piece belongs to a template that is nested in another template
+   * @param isNested whether the template is inside another template
    */
   record Place(String before, String after, boolean isNested) {}
 
@@ -76,8 +73,8 @@ public enum Format {
   }
 
   /**
-   * Escapes a value for JSON or HTML that is embedded in a JSON string or a form field, such as an
-   * e-mail's HTML in a JSON request. The caller then escapes the result for the outer format.
+   * Escapes a value that is inserted into a field whose content is itself JSON or HTML, such as an
+   * e-mail's body. The caller must still escape the result for the enclosing request.
    */
   static String inField(String name, Piece value, String before, String after) {
     if (Texts.KEY_NAME.matcher(name).find()) {

@@ -75,9 +75,8 @@ public final class Html {
   }
 
   /**
-   * Checks a value that supplies a link's URL, as in an href, and percent-encodes it if its scheme
-   * is unsafe. A scheme that opens an app, such as upi:, is allowed only if the route's author
-   * wrote it, not if it comes from the message.
+   * Disables a link with an unsafe scheme by percent-encoding it. Schemes that open an app, such as
+   * {@code upi:}, count as safe only if the route's author wrote them.
    */
   private static String link(Piece piece) {
     String link = piece instanceof Draft ? Format.URI.write(List.of(piece)).text() : piece.text();

@@ -20,10 +20,7 @@ public final class Json {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /**
-   * Matches the start of a JSON template in which each placeholder is replaced by _. A placeholder
-   * may come first, as when a loop appends an item to the JSON that it has built so far.
-   */
+  /** Matches the start of a template that looks like JSON, where _ stands for an inserted value. */
   private static final Pattern START = Pattern.compile("[\\s,_]*[\\[{][\\s\\[{,\\d_]*\"");
 
   private static final Pattern STRING = Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?");
@@ -89,8 +86,8 @@ public final class Json {
     String text = value.text();
     boolean isMember = place.before().stripTrailing().endsWith(":") && endsHere(place);
     if (value.object() instanceof Map || value.object() instanceof Collection) {
-      // Keep the text from toString() if it is already correct JSON, such as [1, 2]. Older versions
-      // sent that text, and a request must not change when it is retried after an upgrade.
+      // Prefer toString() if it gives the same JSON, such as [1, 2]. Older versions sent that text,
+      // and a request must not change when it is retried after an upgrade.
       return parse(text).equals(parse(write(value.object()))) ? text : write(value.object());
     }
     if (text.isEmpty() && isMember && value.object() == null) {
@@ -98,7 +95,7 @@ public final class Json {
     }
     boolean isAllowed =
         text.matches(",?")
-            // A template that builds a JSON array in a loop may insert "" or "," between the items.
+            // Allow "" and "," unquoted, because a loop may insert them to separate array items.
             ? !isMember
             : !parse(text).isMissingNode() || isFraction(text, place) || areItems(value, place);
     if (!isAllowed) {
@@ -117,7 +114,7 @@ public final class Json {
     return place.before().endsWith(".") && text.matches("\\d+");
   }
 
-  /** Returns whether the value is a comma-separated list that the template puts in an array. */
+  /** Returns whether the value supplies the items of a JSON array, as 1,2 does in [1,2]. */
   private static boolean areItems(Value value, Place place) {
     boolean areObjects =
         value.text().startsWith("{") && value.source().matches("(?s)\\$\\{body}|.*\\(.*");

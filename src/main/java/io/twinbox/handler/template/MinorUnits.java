@@ -47,7 +47,7 @@ final class MinorUnits extends ExpressionAdapter {
         return decimals;
       }
     } catch (IllegalArgumentException e) {
-      // The error is thrown below. Drop this exception, whose text could leak payload data.
+      // Throw the error below instead, because this exception's text could leak payload data.
     }
     throw new IllegalArgumentException(
         "minorUnits: the currency must be an ISO 4217 code, such as EUR, or a number of decimals");

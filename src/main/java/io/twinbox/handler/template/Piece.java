@@ -8,7 +8,7 @@ import java.util.List;
 /** A part of a rendered request template: literal text, an inserted value or a nested template. */
 sealed interface Piece {
 
-  /** Returns the text that later route steps see, and from which idempotency keys are built. */
+  /** Returns this piece as the route's steps see it. Idempotency keys are built from this text. */
   String text();
 
   /** Returns the unescaped text, with numbers written as 1000 rather than 1E+3. */
@@ -54,9 +54,8 @@ sealed interface Piece {
     }
 
     /**
-     * Returns "_" to represent this value when the template's format is detected from its first
-     * characters. An empty value that is not from the body returns "" instead. Templates in loops
-     * often begin with an empty variable, and "_" would hide their real first characters.
+     * Returns "_", which stands for this value while the template's format is detected. An empty
+     * variable returns "", so that it does not hide the first characters, which reveal the format.
      */
     @Override
     public String outline() {
@@ -64,7 +63,7 @@ sealed interface Piece {
     }
   }
 
-  /** A value that the route has already passed through URLEncoder, as Twinbox 0.3.0 required. */
+  /** A value that the route has URL-encoded itself, and that must not be encoded again. */
   record Encoded(String text) implements Piece {}
 
   record Escaped(String text, String outline, Format format) implements Piece {

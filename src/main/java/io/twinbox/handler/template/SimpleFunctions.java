@@ -28,7 +28,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
-  /** Commas and quotes. Those in a nested function must not split the outer one's arguments. */
+  /** Characters to mask in a nested function call, so that the call stays a single argument. */
   private static final String SEPARATORS = ",'\"";
 
   private static final String MASKS = "\1\2\3";

@@ -49,7 +49,7 @@ public final class Template extends ExpressionAdapter {
     this.parsed = Suppliers.memoize(() -> new Parser(camel, text));
   }
 
-  /** Returns the source text of the outermost Simple functions that insert values in a template. */
+  /** Returns a template's top-level placeholders as written, except those for settings. */
   public static List<String> functions(CamelContext camel, String text) {
     Parser parser = new Parser(camel, text);
     return parser.parts.stream()

@@ -19,8 +19,8 @@ import org.apache.camel.Expression;
 import org.apache.camel.support.ExpressionAdapter;
 
 /**
- * Remembers which parts of a rendered template are inserted values. Rendered strings are looked up
- * by identity rather than wrapped, so steps can still put them in any variable, header or map.
+ * Remembers which parts of a rendered template are inserted values, so that they can be escaped
+ * later. This is kept apart from the text, so that route steps still see ordinary strings.
  */
 public final class Texts {
 
@@ -61,9 +61,8 @@ public final class Texts {
   }
 
   /**
-   * Wraps an expression that is used to build an idempotency key. A retry after an upgrade must
-   * send the same key as before. So the result is left as Camel renders it: values in JSON are not
-   * escaped at this point, and 1E+3 is not rewritten as 1000.
+   * Turns off Twinbox's escaping and number formatting for an expression that builds an idempotency
+   * key. They would change the key, and a retry after an upgrade must send the same key as before.
    */
   public static Expression forKey(Expression original) {
     return wrap(
@@ -80,8 +79,8 @@ public final class Texts {
   }
 
   /**
-   * Wraps an expression so that it always escapes the values that it inserts. Escaping is normally
-   * off in a handler, but a handler can invoke a route of {@code call.camel.yaml}, which needs it.
+   * Makes an expression escape inserted values even in a handler, where escaping is normally off.
+   * This is needed when a handler invokes a route of {@code call.camel.yaml}.
    */
   public static Expression evenInHandler(Expression original) {
     return wrap(
@@ -114,12 +113,12 @@ public final class Texts {
     };
   }
 
-  /** Returns the pieces from which a template built this string, or null if no template did. */
+  /** Returns the literal and inserted parts of a rendered template, or null for other values. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
   }
 
-  /** Records reads of missing fields in templates, until the returned action is run. */
+  /** Starts tracking the missing fields that templates read. Run the returned action to stop. */
   public Runnable requireFields() {
     requiresFields = true;
     return () -> requiresFields = false;
@@ -150,9 +149,8 @@ public final class Texts {
   }
 
   /**
-   * Joins a template's pieces into a string. Values in JSON and HTML are escaped now, so that later
-   * steps can sign, parse or encode the final text. Values in other text are escaped only when a
-   * request uses the text, because only then is it known to be, say, a URL or a form.
+   * Renders a template. JSON and HTML are escaped now, so that later steps can sign or parse the
+   * final text. Other text is escaped when it is sent, because its format is unknown until then.
    */
   String join(List<Piece> pieces) {
     String outline = Piece.outlineOf(pieces);
@@ -180,7 +178,7 @@ public final class Texts {
         : value;
   }
 
-  /** Wraps a string as a template with a single inserted value, so that it can be escaped. */
+  /** Marks a string that is used outside a template, so that it is escaped in a request too. */
   public Object alone(Object value) {
     if (!(value instanceof String text)) {
       return value;

@@ -16,8 +16,8 @@ final class Url {
   private Url() {}
 
   /**
-   * Returns whether an inserted template extends the structure of a URL or form, as "/items/1" adds
-   * two path segments. If not, the template's text is escaped as one value.
+   * Returns whether a nested template adds path segments or fields to a URL or form, such as
+   * "/items/1". Otherwise, the template is a single value, and is escaped as a whole.
    */
   static boolean continues(Format format, Piece template, Place place) {
     String before = place.before();
@@ -40,10 +40,7 @@ final class Url {
     return isInQuery(format, place.before()) ? inField(format, value, place) : inPath(value, place);
   }
 
-  /**
-   * Returns whether an inserted value supplies a whole path, query, form or URI, rather than one
-   * segment or field. Only a value at the very start of the template can do so.
-   */
+  /** Returns whether a placeholder stands for a whole URI, path, query or form, not one part. */
   private static boolean isWhole(Format format, Piece value, Place place) {
     return place.before().isEmpty()
         && switch (format) {
@@ -60,7 +57,6 @@ final class Url {
         || before.startsWith("_&");
   }
 
-  /** Returns the text from the start of the last query parameter or form field onwards. */
   private static String field(Format format, String before) {
     int query = format == Format.QUERY || format == Format.FORM ? -1 : before.indexOf('?');
     return before.substring(Math.max(query, before.lastIndexOf('&')) + 1);
@@ -84,8 +80,8 @@ final class Url {
     if (!place.isNested()) {
       return FIELD.escape(text);
     }
-    // In a nested template, encode as little as possible. Twinbox up to 0.6.0 encoded nothing here,
-    // and a request that is retried after an upgrade should stay the same.
+    // Twinbox up to 0.6.0 did not encode values in nested templates. Encode as little as possible,
+    // so that a request stays the same if it is retried after an upgrade.
     return format == Format.FORM
         ? text.replace("%", "%25").replace("&", "%26").replace("+", "%2B")
         : NESTED_FIELD.escape(text);

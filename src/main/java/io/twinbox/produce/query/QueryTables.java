@@ -64,7 +64,7 @@ public final class QueryTables {
   private static final String AFTER_TABLE =
       AFTER_FROM + "|,|JOIN|INNER|LEFT|RIGHT|FULL|OUTER|CROSS|ON|USING|TABLESAMPLE|(UN)?PIVOT|WITH";
 
-  /** A table name in the query. It has a null alias if it is passed to a table function. */
+  /** A table name in the query. The alias is null if the table is a function's argument. */
   private record Reference(TableName name, int start, int end, String alias) {
 
     String pseudoColumns() {
@@ -92,7 +92,7 @@ public final class QueryTables {
   private final List<Use> names = new ArrayList<>();
   private final List<Use> stars = new ArrayList<>();
 
-  /** The last token of each pipe-syntax query that has no SELECT, and so returns all columns. */
+  /** Where each BigQuery pipe query with an implicit {@code SELECT *} ends. */
   private final List<Use> pipeEnds = new ArrayList<>();
 
   public QueryTables(String sql) {
@@ -223,10 +223,9 @@ public final class QueryTables {
   /**
    * Returns the query with its tables replaced by other SQL, such as test data.
    *
-   * @param isPartitioned whether a table is partitioned, which schema files do not say. In a join,
-   *     this decides which table an unqualified _PARTITIONTIME belongs to
-   * @param rows returns the SQL that replaces a table, or null to keep the table. If its second
-   *     argument is true, the SQL must include the pseudo-columns, prefixed with {@link #PREFIX}
+   * @param isPartitioned used to decide which table of a join _PARTITIONTIME belongs to
+   * @param rows returns a table's replacement, or null to keep the table. Its second argument asks
+   *     it to add columns like _PARTITIONTIME, with {@link #PREFIX} before their names
    */
   public EditedSql replace(
       Predicate<TableName> isPartitioned, BiFunction<TableName, Boolean, String> rows) {

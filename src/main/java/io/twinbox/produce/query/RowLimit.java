@@ -23,8 +23,10 @@ import java.util.function.Consumer;
 public final class RowLimit {
 
   /**
-   * A LIMIT clause. {@code isOnResult} is false in a subquery. {@code countsEvents} is true if the
-   * clause limits the number of events.
+   * A LIMIT clause in the topic's query.
+   *
+   * @param isOnResult whether it belongs to the outermost SELECT
+   * @param countsEvents whether the rows that it limits become events
    */
   private record Limit(Token number, boolean isOnResult, boolean countsEvents, boolean isOrdered) {
 
@@ -86,8 +88,8 @@ public final class RowLimit {
                 addSuppliers(source, query, suppliers);
               }
             });
-    // In `WHERE id IN (SELECT ... LIMIT n)`, the LIMIT can also cut off events. Assume that it does
-    // if the subquery selects the new rows (with @since), and `id` is part of the event key.
+    // Check subqueries such as `WHERE id IN (SELECT ... LIMIT n)` too. If one selects the keys of
+    // the new events, its LIMIT can drop events.
     select
         .filters()
         .forEach(
@@ -149,8 +151,7 @@ public final class RowLimit {
   }
 
   /**
-   * Collects the SELECTs whose LIMIT could lose events. A joined subquery with LIMIT 1 is skipped
-   * if it only looks up a value, rather than reading the new rows.
+   * Collects the SELECTs whose LIMIT could drop events. Skips subqueries that look up one value.
    */
   private static void addLimited(
       Select select, boolean isJoined, Set<Select> seen, List<Select> limited) {
@@ -207,11 +208,10 @@ public final class RowLimit {
   }
 
   /**
-   * Throws if a LIMIT has cut off rows that no later run would read. Call this after the last page
-   * of the result.
+   * Throws if the query's LIMIT has cut off rows that no later run would read. Call this after
+   * reading the whole result.
    *
-   * @param watermark the watermark at the start of the run. It is null for a backfill, which never
-   *     comes back for rows that were cut off
+   * @param watermark the watermark at the start of the run, or null for a backfill
    */
   public void finish(Instant watermark, Consumer<String> warning) {
     limits.forEach(limit -> finish(limit, watermark, warning));

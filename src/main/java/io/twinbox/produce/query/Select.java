@@ -162,7 +162,7 @@ public final class Select {
         token.position(), position -> new Select(token.inside(), named));
   }
 
-  /** Returns the tokens after a keyword such as WHERE or GROUP, without BY. */
+  /** Returns the tokens of a clause such as WHERE. For GROUP BY, pass "GROUP". */
   public List<Token> clause(String keyword) {
     return clauses.getOrDefault(keyword, List.of());
   }
@@ -214,7 +214,7 @@ public final class Select {
     return trace.uses;
   }
 
-  /** Resolves a GROUP BY or ORDER BY item, even an alias or ordinal, to its defining tokens. */
+  /** Returns the tokens that a GROUP BY or ORDER BY item is computed from. */
   public List<Use> traceKey(List<Token> key) {
     for (int i = 0; i < columns.size(); i++) {
       if (key.size() == 1
@@ -234,9 +234,8 @@ public final class Select {
     private final Map<Map.Entry<Select, String>, Boolean> visited = new HashMap<>();
 
     /**
-     * Collects the tokens from which the named result column is computed. The name "*" means all
-     * columns. Returns false if no SELECT list names the column, although it may still come from a
-     * table through {@code SELECT *}.
+     * Collects the tokens that a result column is computed from ("*" for all columns). Returns
+     * whether the query selects the column by name.
      */
     boolean column(Select select, String name) {
       Boolean known = visited.get(Map.entry(select, name));

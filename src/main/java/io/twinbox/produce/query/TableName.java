@@ -37,8 +37,8 @@ public record TableName(String project, String dataset, String table) {
   }
 
   /**
-   * Returns the tables that this name may refer to, sorted. If they are in several Google Cloud
-   * projects, keeps only those in this name's project or, failing that, those without a project.
+   * Returns the tables that match this name, sorted. If several Google Cloud projects have a match,
+   * this name's own project wins. The fallback is the tables that name no project.
    */
   public List<String> in(Collection<String> tables) {
     List<String> found = tables.stream().filter(name -> reads(of(name))).sorted().toList();
@@ -61,15 +61,15 @@ public record TableName(String project, String dataset, String table) {
             schemas.stream().filter(name -> of(name).isWildcard() && of(name).reads(this)).toList(),
             siblings.in(schemas).stream().filter(name -> name.matches(".*\\d{4}")).toList())
         .filter(found -> !found.isEmpty())
-        // If several shards have a schema, use the newest shard's, as BigQuery does.
+        // Of several date-suffixed tables, use the newest one's schema, as BigQuery does.
         .map(found -> found.get(found.size() - 1))
         .findFirst()
         .orElse(null);
   }
 
   /**
-   * Returns the name of this table's schema, or null. A table such as orders_2026 that has no
-   * schema uses that of orders_*, if the query reads that wildcard table.
+   * Returns the name of this table's schema, or null. If the query reads a wildcard table such as
+   * orders_*, its schema is the fallback for tables such as orders_2026.
    */
   public String schemaIn(Collection<String> schemas, List<TableName> readByQuery) {
     return Stream.concat(

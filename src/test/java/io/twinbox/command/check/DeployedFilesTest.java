@@ -35,7 +35,8 @@ class DeployedFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n"})
-  void fixingTheFileListPreservesCommentsOrderAndLineBreaks(String lineBreak) throws IOException {
+  void correctingTheFileListInKustomizationYamlKeepsCommentsAndFormatting(String lineBreak)
+      throws IOException {
     String yaml =
         """
         # Ours \uD83D\uDE00
@@ -54,14 +55,15 @@ class DeployedFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"old.sql, topic.properties", "topic.properties, 'old.sql'"})
-  void fixingASingleLineYamlListKeepsItOnOneLine(String files) throws IOException {
+  void updatingTheFileListOfAKustomizationPreservesItsSingleLineFormat(String files)
+      throws IOException {
     String yaml = "configMapGenerator: [{name: topic, files: [%s]}]";
 
     assertThat(fix(yaml.formatted(files))).isEqualTo(yaml.formatted("topic.properties, query.sql"));
   }
 
   @Test
-  void aFileListIsFixedEvenIfItsOnlyEntryEndsWithoutALineBreak() throws IOException {
+  void theFileListInAKustomizationIsUpdatedEvenWithoutATrailingNewline() throws IOException {
     String start = "configMapGenerator:\n  - files:\n";
 
     assertThat(fix(start + "      - old.sql"))
@@ -69,7 +71,7 @@ class DeployedFilesTest {
   }
 
   @Test
-  void aFileListWithAYamlAliasIsReportedAndLeftUnchanged() {
+  void theFixOptionRefusesToEditAKustomizationWhoseFileListHasAYamlAlias() {
     String yaml = "a: &old old.sql\nconfigMapGenerator: [{files: [*old]}]";
 
     assertThatThrownBy(() -> fix(yaml)).hasMessageContaining("--fix cannot change this file");

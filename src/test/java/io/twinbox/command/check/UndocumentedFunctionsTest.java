@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UndocumentedFunctionsTest {
 
   @Test
-  void onlyRealCallsOfUndocumentedBigQueryFunctionsAreReported(@TempDir Path folder)
+  void undocumentedBigQueryFunctionsAreReportedButNotInStringsOrComments(@TempDir Path folder)
       throws IOException {
     Path query =
         Files.writeString(

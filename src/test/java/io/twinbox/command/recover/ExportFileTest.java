@@ -100,7 +100,7 @@ class ExportFileTest {
   }
 
   @Test
-  void randomResponsesAreParsedUnchanged() throws IOException {
+  void randomlyGeneratedServiceResponsesAreReadFromCsvUnchanged() throws IOException {
     String characters = "a1 ,;\t|\"\\{}[]\r\né€";
     ObjectMapper json = new ObjectMapper();
     for (int seed = 0; seed < 1000; seed++) {

@@ -93,7 +93,7 @@ class GivenRowsTest {
   }
 
   @Test
-  void aPayloadMayBeBytes() throws Exception {
+  void aQueryMayReturnABytesColumnAsThePayload() throws Exception {
     assertThat(
             payloads(
                 "SELECT 'x' AS event_key, raw AS payload, @since AS watermark FROM shop.orders"
@@ -126,8 +126,7 @@ class GivenRowsTest {
 
   @Test
   void aQueryThatWouldReadARealTableIsRejected() {
-    // The query reads a real table that the test does not mock. The table is empty, so BigQuery
-    // bills no bytes, as with capacity pricing. Twinbox must detect the read anyway.
+    // Use an empty table, to prove that the read is detected even if BigQuery bills no bytes.
     BIG_QUERY.createTable("shop", "real", "[{\"name\": \"id\", \"type\": \"STRING\"}]");
 
     assertThatThrownBy(

@@ -75,7 +75,7 @@ class ResponsesTest {
 
   @Test
   @Tag("slow")
-  void aCallThatMustNotBeRepeatedFailsOnAnUnclearResponseDespiteACatchBlock(@TempDir Path topic)
+  void aCatchBlockCannotHideThatAnAtMostOnceCallHasAnUnknownOutcome(@TempDir Path topic)
       throws Exception {
     Files.writeString(
         topic.resolve("call.camel.yaml"),

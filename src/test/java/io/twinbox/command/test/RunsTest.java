@@ -177,8 +177,7 @@ class RunsTest {
         "CONCAT(id, current_date('Europe/Berlin'))",
         "CONCAT(id, DATE(@since))"
       })
-  void aNondeterministicEventKeyFailsATestThatSimulatesSeveralQueryRuns(String key)
-      throws Exception {
+  void aYamlTestFailsIfTheEventKeyOfARowChangesBetweenQueryRuns(String key) throws Exception {
     List<Result> results = run(ROWS.formatted(key), WITH_AND_WITHOUT_RUNS);
 
     assertThat(results.get(0).mistakes()).singleElement().asString().contains("gives a new event");
@@ -187,14 +186,14 @@ class RunsTest {
   }
 
   @Test
-  void aPayloadThatContainsTheCurrentDateFailsTheTest() throws Exception {
+  void aUsersQueryTestFailsIfThePayloadDependsOnTheCurrentDate() throws Exception {
     String query = ROWS.formatted("id").replace("amount)", "amount, CURRENT_DATE AS today)");
     assertThat(mistakes(query, WITH_AND_WITHOUT_RUNS))
         .contains("again a little later gives the event_key a another payload");
   }
 
   @Test
-  void twoPayloadsForOneEventKeyFailATestThatSimulatesSeveralQueryRuns() throws Exception {
+  void aYamlTestWithSeveralRunsFailsIfDifferentEventsShareAnEventKey() throws Exception {
     Files.writeString(
         consumer.resolve("book.sql"),
         """
@@ -259,8 +258,8 @@ class RunsTest {
 
   @ParameterizedTest
   @CsvSource({"CAST(NULL AS STRING), event_key is NULL", "id || CHR(0), a NUL character"})
-  void anInvalidEventKeyFailsAQueryTestOnlyIfStricterRulesAreEnabled(String key, String reason)
-      throws Exception {
+  void anInvalidEventKeyFailsAYamlTestOnlyIfTheProjectOptsInToStricterChecks(
+      String key, String reason) throws Exception {
     String query = ROWS.formatted(key);
 
     Result old = run(query, WITH_AND_WITHOUT_RUNS).get(1);

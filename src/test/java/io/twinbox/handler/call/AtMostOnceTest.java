@@ -267,7 +267,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void aRepublishedEventDatedInTheFutureBecomesADeadLetterWithoutCallingTheService() {
+  void aRepublishedEventWithAFutureTimestampCausesNoExternalCall() {
     String later = Instant.now().plusSeconds(3_600).toString();
     publish("{}", Map.of("outbox_id", "first", "outbox_created_at", later));
     awaitDead(1);
@@ -403,7 +403,7 @@ class AtMostOnceTest extends TwinboxTest {
   }
 
   @Test
-  void anOperatorCannotSupplyOneSharedResponseForSeveralRetryableCalls() {
+  void theCallAnswerCommandAcceptsRetryableCallsOnlyOneAtATime() {
     String group = groupOfThree();
     jdbc.update("UPDATE transactional_inbox_call SET at_most_once = false");
 

@@ -78,9 +78,9 @@ class CallProcessTest extends TwinboxTest {
   }
 
   @Test
-  void aProcessThatIsKilledBeforeTheResponseOrBeforeItsCommitDoesNotChargeAgain() throws Exception {
+  void aCustomerIsChargedOnceEvenIfTheConsumerIsKilledBeforeItCommits() throws Exception {
     provider.hold();
-    // Publish the invoice again after killing a pod, as Pub/Sub would take a minute to redeliver.
+    // Publish the invoice again after each kill, to avoid waiting a minute for redelivery.
     List<PubsubMessage> invoice = List.of(invoice("INV-1", BigDecimal.TEN));
     publish(invoice);
     TwinboxProcess first = pod();

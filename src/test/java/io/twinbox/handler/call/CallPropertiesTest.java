@@ -27,7 +27,7 @@ class CallPropertiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"23", "59s", "-1h"})
-  void theTimeLimitForRepeatingACallMustBeZeroOrAtLeastAMinute(String value) {
+  void theRepeatCallSettingMustBeZeroOrAtLeastOneMinute(String value) {
     repeatCall(value)
         .run(
             context ->

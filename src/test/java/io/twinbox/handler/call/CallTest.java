@@ -151,7 +151,7 @@ class CallTest extends TwinboxTest {
     assertThat(calls).isEqualTo(2 * 64);
   }
 
-  /** Claiming a stored message uses up one of its attempts, even if the pod never starts on it. */
+  /** A pod must not claim more messages than it can process, as each claim uses up a retry. */
   @Test
   void aPodClaimsOnlyAsManyStoredMessagesAsItCanProcessAtOnce() {
     provider.hold();
@@ -195,8 +195,8 @@ class CallTest extends TwinboxTest {
   }
 
   /**
-   * Duplicates must not wait for the provider to recover. Only a successful call shows that it has
-   * recovered, and duplicates make no calls, so their wait would not end.
+   * Only a successful call ends the wait for an unavailable provider. Duplicates make no calls, so
+   * if they had to wait, they could wait forever.
    */
   @Test
   void duplicatesAreAcknowledgedWhileTheProviderIsUnavailable() {
@@ -371,7 +371,7 @@ class CallTest extends TwinboxTest {
   }
 
   @Test
-  void anOldCallIsRetriedOnceAnOperatorConfirmsThatItHadNoEffect() {
+  void aCallTooOldToRetrySafelyIsRepeatedOnceAnOperatorConfirmsItHadNoEffect() {
     callWithUnknownOutcome("24 hours");
     reasonOfDeadLetter();
     repair("call_repeat(array_agg(id), true, 'the provider has no such charge')");

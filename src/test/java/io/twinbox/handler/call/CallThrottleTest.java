@@ -71,7 +71,7 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 401, 403, 500, 503})
-  void ifAllCallsFailTheySlowToAboutOnePerSecondAndDoNotCountTowardsTheRetryLimit(int status) {
+  void whileAllCallsFailOnlyAboutOneCallPerSecondIsAttempted(int status) {
     assertThat(turns(25, () -> fails("key " + now, null, status, 0))).isBetween(25, 31);
     assertThat(fails("stored", now, status, 0)).as("also after a restart").isEqualTo(Retry.SOON);
 
@@ -153,7 +153,7 @@ class CallThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 429, 503})
-  void allCallsToAHostPauseOnceItSendsRetryAfterForSeveralIndependentMessages(int status) {
+  void allCallsToAHostPauseIfSeveralUnrelatedRequestsGetARetryAfterHeader(int status) {
     orderingKey = "one tenant";
     IntStream.range(0, 4).forEach(i -> fails("event " + i, null, status, 900));
     assertThat(turns(1, () -> {})).isEqualTo(1_000);

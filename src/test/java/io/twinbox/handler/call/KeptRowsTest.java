@@ -109,7 +109,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aRetriedCallReusesTheSavedSqlResultForEachItemOfALoop() {
+  void aRetriedCallLoopsOverTheSameQueryRowsAsItsFirstAttempt() {
     listShrinksAfterBFails();
 
     send("list first");
@@ -119,7 +119,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void aMessageBecomesADeadLetterIfARetryOfItsCallQueriesWithDifferentParameters() {
+  void aRetriedCallBecomesADeadLetterIfItsSqlParametersHaveChanged() {
     listShrinksAfterBFails();
 
     send("search first");
@@ -143,7 +143,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void replayingACallThatFailedOnAMissingRowDoesNotDuplicateItsEarlierCharge() {
+  void replayingACallThatFailedHalfwayDoesNotDuplicateItsFirstCharge() {
     jdbc.execute("DELETE FROM seller");
     send("charge first");
     assertThat(deadLetter()).contains("inbox-replay repeats it with the same key");
@@ -155,7 +155,7 @@ class KeptRowsTest extends TwinboxTest {
   }
 
   @Test
-  void replayingADeadLetterRebuildsItsRejectedRequestFromCurrentData() {
+  void aRequestThatTheServiceRejectedIsRebuiltFromCurrentDataOnReplay() {
     jdbc.execute("UPDATE seller SET account = 'closed'");
     provider.answerWith(request -> isToClosedAccount(request) ? new Answer(400, "") : null);
     send("charge first");

@@ -33,7 +33,7 @@ class KeySuffixTest {
   }
 
   @Test
-  void noKeySuffixIsDetectedIfTheRouteLeavesTheIdempotencyKeyUnchanged() throws Exception {
+  void aRouteThatNeverSetsTheIdempotencyKeyIsNotTreatedAsAppendingToIt() throws Exception {
     assertThat(suffixOf("SEND")).isEmpty();
     assertThat(suffixOf("{setBody: {simple: '${header.Idempotency-Key}/pay'}}, SEND")).isNull();
   }

@@ -154,7 +154,7 @@ class LookupTest extends TwinboxTest {
 
   @ParameterizedTest
   @CsvSource({"false, 0, not carried out", "true, 0, not carried out", "false, 1, unknown"})
-  void replayingADeadLetterRerunsACallRouteWhoseQueryHadFoundNoRow(
+  void ifACallsSqlQueryFoundNoRowReplayingTheMessageRunsTheQueryAgain(
       String asks, int openCalls, String state) {
     jdbc.execute("TRUNCATE debt");
     jdbc.update(
@@ -173,7 +173,7 @@ class LookupTest extends TwinboxTest {
   }
 
   @Test
-  void aCallWhoseQueryHitsALockedTableIsRetriedEvenIfTheRouteCatchesTheError() throws SQLException {
+  void aLockTimeoutInACallsSqlQueryCausesARetryEvenIfTheRouteCatchesIt() throws SQLException {
     try (Connection migration = dataSource(databaseUrl).getConnection();
         Statement statement = migration.createStatement()) {
       statement.execute("BEGIN; LOCK debt");

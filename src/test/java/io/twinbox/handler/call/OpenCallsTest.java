@@ -113,7 +113,7 @@ class OpenCallsTest extends TwinboxTest {
     return jdbc.queryForObject("SELECT call_state FROM inbox_message", String.class);
   }
 
-  /** Stores an error as a pod of 0.6.0 does, which sets none of the newer columns. */
+  /** Records an error the way Twinbox 0.6.0 does, without the columns that were added later. */
   private void failInOldPod(String error) {
     JdbcClient.create(as("consume"))
         .sql("UPDATE transactional_inbox_dead_letter SET reason = ?, last_dead_at = now()")
@@ -162,7 +162,7 @@ class OpenCallsTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"infinity", "tomorrow"})
-  void operatorsCanRepeatOrSettleCallsThatWereRefusedOrGotNoResponse(String due) {
+  void operatorsCanRepairExternalCallsThatWereRefusedOrGotNoResponse(String due) {
     store("refused", 10, 10, "infinity");
     long made = store("made", 10, 10, due);
     long neverMade = store("never-made", 10, 10, due);
@@ -359,7 +359,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallThatIsInFlightOrHasAResponseGetsNoNewIdempotencyKey() {
+  void anOperatorCannotRepeatACallThatIsStillRunningOrHasASavedResponse() {
     store("answered by 0.3.0", 1, 1, "infinity");
     begin("answered by 0.3.0");
     jdbc.update(
@@ -399,7 +399,7 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallBegunByAnOlderVersionIsRepeatedOnlyIfItsIdempotencyKeyStaysTheSame() {
+  void aCallIsNotRetriedIfATwinboxUpgradeCouldChangeItsIdempotencyKey() {
     jdbc.update(
         "INSERT INTO transactional_inbox_call SELECT 'ledger', unnest(?)",
         (Object) new String[] {"Müller 1", "東京-1", "spaced ", "suffixes"});

@@ -66,7 +66,7 @@ class ProviderThrottlingTest extends TwinboxTest {
   }
 
   @Test
-  void aRevokedApiKeyUsesUpNoAttemptsAndAllMessagesSucceedWithAValidKey() {
+  void messagesThatFailBecauseOfARevokedApiKeySucceedOnceTheKeyIsReplaced() {
     provider.answerWith(
         request ->
             request.headers().get("authorization").endsWith("revoked")

@@ -93,9 +93,8 @@ class RouteVersionTest {
   }
 
   /**
-   * A form body that is built in a variable is now escaped, which Twinbox 0.6.0 did not do. An
-   * idempotency key that is computed from that body can therefore change with the upgrade. So the
-   * route's hash must change too, as if the route had been edited.
+   * Twinbox escapes a form body that is built in a variable, but 0.6.0 did not. So upgrading can
+   * change an idempotency key that is computed from that body.
    */
   @ParameterizedTest
   @CsvSource({

@@ -38,9 +38,8 @@ import org.postgresql.PGStatement;
 import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * Tests that an SQL parameter gives the same result as a literal, even right after a column's type
- * changes, unless the value is rejected or add-a-topic.md documents the difference. Run more cases
- * with {@code -Dseeds=1-100}.
+ * Tests that binding a value as an SQL parameter gives the same result as writing it as a literal.
+ * add-a-topic.md documents the exceptions. Run more cases with {@code -Dseeds=1-100}.
  */
 class ParametersAsLiteralsTest {
 
@@ -252,7 +251,6 @@ class ParametersAsLiteralsTest {
     }
 
     void across(Type before, Type after, String... statements) throws SQLException {
-      // Each table begins with an empty cache of prepared statements.
       commit("DEALLOCATE ALL; DROP TABLE IF EXISTS t");
       commit("CREATE UNLOGGED TABLE t (id int PRIMARY KEY, c %s)".formatted(before.name));
       fill(before);
@@ -291,8 +289,8 @@ class ParametersAsLiteralsTest {
               !fits
                   || justChanged
                   || expected.startsWith(REJECTED)
-                  // Twinbox may also reject a parameter of the test function same(), which is
-                  // polymorphic and needs a CAST, and a list in IN (...), which needs :#in.
+                  // These may fail as parameters: same() needs a CAST, and a list needs Camel's
+                  // :#in.
                   || statement.contains("same(")
                   || statement.contains("IN (?, ?)") && value instanceof List;
           if (rejected && mayBeRejected) {
@@ -323,10 +321,7 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /**
-   * Returns whether Twinbox may briefly keep using a column's old type for parameters after the
-   * column's type has changed. docs/add-a-topic.md lists the cases.
-   */
+  /** Returns whether docs/add-a-topic.md allows a stale parameter type after this type change. */
   private static boolean mayKeepOldType(Type before, Type after) {
     String exact = "numeric.*|.*Amount.|float8|real|date|.*day|uuid|bool";
     return before.isArray() != after.isArray()
@@ -442,7 +437,7 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /** Ways to write a literal. The test uses the first way that the statement accepts. */
+  /** The ways to write a value as an SQL literal, in the order in which the test tries them. */
   private enum Notation {
     AS_IN_JSON,
     QUOTED,
@@ -453,7 +448,7 @@ class ParametersAsLiteralsTest {
   private static String withLiteral(String statement, Object value, Type type, String cast)
       throws SQLException {
     List<Notation> notations = new ArrayList<>(List.of(Notation.values()));
-    // With the SQL operator ||, a string becomes one array element (docs/add-a-topic.md).
+    // In `array || string`, Twinbox binds the string as one element, so try a text literal first.
     if (statement.contains("||") && type.isArray() && value instanceof String) {
       notations.add(0, Notation.TEXT);
     }
@@ -469,8 +464,7 @@ class ParametersAsLiteralsTest {
       } else {
         literal = cast(literal(value, type, notation), cast);
       }
-      // In a division, Twinbox binds a parameter as a decimal unless the column is an integer
-      // (docs/add-a-topic.md). Cast the literal too, so that both give the same result.
+      // Twinbox binds this parameter as a decimal, so cast the literal to get the same quotient.
       if (statement.contains("/") && !type.isInteger()) {
         literal = cast(literal, "numeric");
       }
@@ -508,7 +502,7 @@ class ParametersAsLiteralsTest {
       return json(value).replaceAll("[{}]", "").replace(":", "=>");
     }
     String text = value instanceof List || value instanceof Map ? json(value) : value.toString();
-    // Twinbox accepts 2.0 where an integer is needed, so write the literal as 2.
+    // Twinbox converts 2.0 to 2 for an integer parameter, so do the same for the SQL literal.
     return (type.element().isInteger() || type.name.matches("date|.*day"))
             && text.matches("[0-9]+\\.0|1e3")
         ? new BigDecimal(text).toBigInteger().toString()

@@ -253,7 +253,7 @@ class SqlParameterBinderTest {
   }
 
   @Test
-  void theSqlExpressionFoundForAParameterContainsItEvenIfTheSqlIsMalformed() {
+  void theExpressionAroundAParameterIsFoundEvenInMalformedSql() {
     String[] words = ":#a :#a ( ) [ ] , :: * = 1 coalesce( CASE WHEN THEN ELSE END AS '".split(" ");
     Random random = new Random(36);
     for (int i = 0; i < 500; i++) {

@@ -183,7 +183,7 @@ class CallRouteTest extends CallRouteFixture {
         "Request already in progress.",
         "There's another request currently being processed for this ID."
       })
-  void a409SayingThatTheRequestIsStillInProgressIsRetriedEvenIfTheRouteAccepts409(String body) {
+  void aRequestStillInProgressIsRetriedEvenIfTheRouteTreatsStatus409AsSuccess(String body) {
     provider.answerWith(request -> new Answer(409, body));
     assertThat(failure(CHARGE + "?okStatusCodeRange=200-299,409", true))
         .returns(true, CallException::isOutage)
@@ -294,7 +294,6 @@ class CallRouteTest extends CallRouteFixture {
                 i -> CompletableFuture.supplyAsync(() -> run("K" + i, Map.of(), false), threads))
             .toList();
     threads.shutdown();
-    // Each call holds two HTTP connections: one for its charge and one for its token.
     await().atMost(Patience.LIMIT).until(() -> provider.requests().size() >= calls.size());
     provider.release();
 
@@ -388,7 +387,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aMisspelledOrIncompleteOptionIsReportedWithoutItsValue() {
+  void anInvalidHttpOptionIsReportedWithoutRevealingItsValue() {
     assertThat(load(CHARGE + oauth2() + "&author=a&finalStatusCodes=422&sslBundle=a")).isEmpty();
 
     List<Finding> notes = load(CHARGE + "?proxyHost=127.0.0.1&proxyPassword=RAW({{provider.key}})");
@@ -441,7 +440,7 @@ class CallRouteTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteCanAcceptA402AsItsResult() {
+  void aCallCanBeConfiguredToTreatAnHttpErrorStatusAsSuccess() {
     provider.answerWith(request -> new Answer(402, "declined"));
     assertThat(call(CHARGE + recipe("?okStatusCodeRange=200-299,402"), Map.of()))
         .isEqualTo("declined");

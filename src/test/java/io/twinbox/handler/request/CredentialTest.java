@@ -39,7 +39,7 @@ class CredentialTest extends CallRouteFixture {
         "split: {constant: 'a,b', steps: [log: a, setBody: {header: status}]}",
         "doTry: {steps: [setBody: {header: status}], doCatch: [{exception: [java.lang.Exception], steps: [log: caught]}]}"
       })
-  void aRouteThatReadsACredentialHeaderFailsAndCheckSuggestsAVariable(String step) {
+  void aRouteThatReadsAHeaderContainingCredentialsFailsBeforeSendingARequest(String step) {
     List<Finding> warnings = load(LOOKUP + "- " + step + "\n" + CHARGE);
 
     assertThat(failureOf(() -> run("1", Map.of(), false)))
@@ -59,7 +59,7 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyADefiniteReadOfACredentialHeaderFailsTheStrictCheck() {
+  void theStrictCheckFailsARouteOnlyIfItIsCertainToReadASecretHeader() {
     String read = "- setBody: {header: status}\n";
     assertThat(load(LOOKUP + read + CHARGE)).singleElement().returns(false, Finding::isNote);
     assertThat(load(read + LOOKUP + "- setHeader: {name: status, constant: 1}\n" + read + CHARGE))
@@ -68,7 +68,7 @@ class CredentialTest extends CallRouteFixture {
   }
 
   @Test
-  void aCallCanLogReplaceAndRemoveItsCredentials() {
+  void aCallRouteMayLogItsHeadersAndReplaceOrRemoveACredentialHeader() {
     String steps =
         """
         - to: sql:SELECT 1?outputHeader=Authorization

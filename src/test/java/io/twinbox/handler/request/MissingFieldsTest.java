@@ -63,7 +63,7 @@ class MissingFieldsTest extends CallRouteFixture {
   }
 
   @Test
-  void readingAMissingFieldIsAllowedIfItHasADefaultOrIsNotSentInARequest() {
+  void aMissingPayloadFieldDoesNotFailTheCallIfNoRequestNeedsIt() {
     call(
         PARSE
             + """

@@ -191,7 +191,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void aSettingLosesItsTrailingLineBreakUnlessItIsSentAsAnIdempotencyKey() {
+  void aTrailingLineBreakIsTrimmedFromSettingsExceptInAnIdempotencyKey() {
     variables.putAll(Map.of("SHOP_NAME", "a\n", "SHOP_KEY", "b\n"));
 
     call(
@@ -203,7 +203,7 @@ class RandomSecretsTest extends CallRouteFixture {
   }
 
   @Test
-  void anOAuth2SecretThatIsEncodedAlreadyKeepsWorking() throws Exception {
+  void aPercentEncodedOAuth2SecretIsNotEncodedTwice() throws Exception {
     send(
         CHARGE
             + Manual.block("connect-to-a-service", "OAuth2", "")

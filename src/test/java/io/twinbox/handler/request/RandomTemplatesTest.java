@@ -70,7 +70,6 @@ class RandomTemplatesTest extends CallRouteFixture {
           "😀",
           "a");
 
-  /** A fragment of a request template, and what the receiver should get for an inserted value. */
   private record Part<T>(String template, Function<String, T> expected) {}
 
   private Random random;

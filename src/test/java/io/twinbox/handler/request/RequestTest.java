@@ -500,7 +500,7 @@ class RequestTest extends CallRouteFixture {
   }
 
   @Test
-  void aRouteIsWarnedThatARequestDoesNotReuseThePreviousResponseBodyOrUrlPath() {
+  void aRouteGetsAWarningIfARequestSeemsToRelyOnThePreviousResponseOrUrlPath() {
     String lookup = "- to: PROVIDER/customers?httpMethod=GET\n";
     assertThat(load(lookup + CHARGE))
         .singleElement()

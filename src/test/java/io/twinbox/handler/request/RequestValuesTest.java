@@ -22,9 +22,8 @@ class RequestValuesTest extends CallRouteFixture {
   private static final String MAIL = TopicFile.read(Path.of("docs/send-email.md"));
 
   /**
-   * Expands a shorthand into YAML steps. " ;; " separates steps. "a := T" sets the variable a,
-   * "body := T" the body, and a capitalised name a header. Anything else is YAML. $V is the
-   * payload's field v, and $A and $B are the variables a and b.
+   * Expands a test's shorthand into YAML steps. For example, {@code a := $V ;; body := $A} copies
+   * the payload's field v into the variable a, and then that variable into the body.
    */
   private static String route(String steps) {
     return Stream.of(steps.split(" ;; ", -1))
@@ -174,7 +173,7 @@ class RequestValuesTest extends CallRouteFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"body := {\"a\": \"$V\"}", "a := {\"a\": \"$V\"} ;; body := $A"})
-  void anIdempotencyKeyBuiltFromTheRequestBodyKeepsNumbersInScientificNotation(String steps) {
+  void numbersAreNotReformattedWhenTheRequestBodyIsUsedInAnIdempotencyKey(String steps) {
     assertThat(send(steps + " ;; Idempotency-Key := k/${body}", "0.00000025").key())
         .isEqualTo("k/{\"a\": \"2.5E-7\"}");
   }

@@ -26,7 +26,7 @@ class SharedTokenTest {
   @CsvSource(
       delimiter = '|',
       value = {"200 | [0, 40, 80]", "401 | [0, 1, 3, 7, 15, 31, 63]"})
-  void aTokenIsRenewedBeforeItExpiresAndWithBackoffAfterA401(int status, String seconds)
+  void anAccessTokenIsRenewedWhenItIsAboutToExpireOrIsRejected(int status, String seconds)
       throws IOException {
     for (; now.getEpochSecond() < 100; now = now.plusMillis(100)) {
       token.answered(token.get(this::fetch), status);

@@ -90,8 +90,7 @@ class TemplateTest extends CallRouteFixture {
         "{uri: language, parameters: {languageName: simple, resourceUri: 'file:FILE'}}",
         "'language:simple:{\"item\":\"${body[v]}\"}'"
       })
-  void aTemplateFileInACamelLanguageEndpointIsReadAtLoadTimeAndEscapesValues(String uri)
-      throws IOException {
+  void aTemplateFileIsReadWhenItsRouteLoadsAndEscapesInsertedValues(String uri) throws IOException {
     Path file = topicDir.resolve("request.json");
     payload = "{\"v\": \"24\\\" ä\"}";
     for (String name : new String[] {"old", "item"}) {
@@ -169,7 +168,7 @@ class TemplateTest extends CallRouteFixture {
   }
 
   @Test
-  void onlyAValueWrappedInTheHtmlFunctionIsNotEscaped() throws IOException {
+  void aTemplateValueIsHtmlEscapedUnlessItIsWrappedInTheHtmlFunction() throws IOException {
     String template = "<div>${html(${body[v]})} ${body[v]}</div>";
     assertThat(send("{setBody: {simple: TEXT}}", template, "<b>a, b</b>").body())
         .isEqualTo("<div><b>a, b</b> &lt;b&gt;a, b&lt;/b&gt;</div>");

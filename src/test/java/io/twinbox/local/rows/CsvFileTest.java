@@ -62,7 +62,7 @@ class CsvFileTest {
   }
 
   @Test
-  void rowsAreTheSameHoweverASpreadsheetSavesThem() throws IOException {
+  void aCsvFileYieldsTheSameRowsWithDifferentDelimitersEncodingsAndLocales() throws IOException {
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
       CSVFormat csv = CSVFormat.EXCEL.builder().setDelimiter(any(random, ',', ';', '\t')).get();

@@ -39,7 +39,7 @@ class SourceTablesTest {
   }
 
   @Test
-  void equalRowsFromTwoFoldersLoadOnceButDuplicatesWithinAFileAreKept() throws IOException {
+  void aTableWithTheSameRowsInTwoTopicFoldersIsLoadedOnlyOnce() throws IOException {
     assertThat(
             load(
                 topic("invoices", "csv", "id,rate\nA,1.50\nA,1.50\nB,\n"),
@@ -49,7 +49,7 @@ class SourceTablesTest {
   }
 
   @Test
-  void twoFoldersWithDifferentRowsForOneTableAreReported() throws IOException {
+  void twoTopicsWithConflictingSampleDataForTheSameTableAreReported() throws IOException {
     assertThat(
             load(
                 topic("invoices", "csv", "id,rate\nA,1\nB,2\n"),

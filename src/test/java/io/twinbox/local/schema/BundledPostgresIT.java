@@ -34,7 +34,7 @@ class BundledPostgresIT extends ProjectWithSchema {
   }
 
   @Test
-  void rootIsToldToSwitchUsersIfPostgresCannotBeStartedAsAnotherUser() throws IOException {
+  void runningAsRootFailsWithAdviceIfPostgresCannotDropRootPrivileges() throws IOException {
     assumeTrue(System.getProperty("user.name").equals("root"), "Only root needs unshare");
     tables("CREATE TABLE line (item text)");
     Files.writeString(project.resolve("unshare"), "#!/bin/sh\nexit 1").toFile().setExecutable(true);

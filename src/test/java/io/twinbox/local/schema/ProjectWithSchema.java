@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.env.MockEnvironment;
 
-/** A base class for tests that run commands on a project whose only consumer inserts a row. */
+/** A base class for command tests that need a minimal project with one consumer. */
 abstract class ProjectWithSchema {
 
   private static final LocalBackends LOCAL = new TwinboxDev();

@@ -133,7 +133,7 @@ class RightsTest extends ProjectWithSchema {
   }
 
   @Test
-  void anUnsupportedPsqlCommandSkipsThePermissionCheckWithANote() throws IOException {
+  void permissionsAreNotCheckedIfTheGrantsFileUsesAnUnsupportedPsqlCommand() throws IOException {
     file("business-grants.sql", "\\if :{?consumer}\n" + INSERT + "\\endif");
     assertThat(run(0, "test --strict"))
         .contains("note: ", "permissions are not checked", "\\if is not supported");
