@@ -204,8 +204,8 @@ SET enable_seqscan TO off
 SET jit TO off
 SECURITY DEFINER
 AS $$
-  -- Detect a consumer that had not started work when the backup was taken. The restore may have erased a later run of `inbox-history`, which told
-  -- that consumer to skip the external calls for past events.
+  -- A consumer that had done no work before the backup may have run `inbox-history` afterwards, which waives calls.
+  -- The restore has erased those waivers, so all calls of such a consumer are marked as unclear.
   WITH new_consumer AS MATERIALIZED (
     SELECT
     FROM twinbox_restore
@@ -479,6 +479,7 @@ AS $$ SELECT call_decide('start-over', ids, reason) $$;
 -- ==== call_state
 -- Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all states.
 
+-- Take care when naming a state, because the view inbox_message shows only the part before the first comma.
 CREATE OR REPLACE FUNCTION call_state(l transactional_inbox_dead_letter, c transactional_inbox_call)
 RETURNS text
 LANGUAGE sql

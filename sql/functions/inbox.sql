@@ -136,7 +136,7 @@ AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_doubt_copies
 -- After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again with new ids, and would
--- then be applied twice. Pass are_fresh as true for messages from Pub/Sub, and false for messages copied from an outbox.
+-- then be applied twice. Pass are_fresh as true for messages just received from Pub/Sub, and false when a restore checks all stored messages.
 
 CREATE OR REPLACE FUNCTION inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean)
 RETURNS bigint
@@ -911,7 +911,7 @@ BEGIN
       SELECT id
       FROM (SELECT later.id,
                    sum(octet_length(later.payload)) OVER (ORDER BY later.id) AS bytes,
-                   -- Also claim the later messages with the same ordering key. Stop at the first that has its own due_at, because it is a dead
+                   -- Also return the later messages with the same ordering key. Stop at the first that has its own due_at, because it is a dead
                    -- letter, or another process may claim it.
                    bool_and(later.due_at IS NULL) OVER (PARTITION BY first.id ORDER BY later.id) AS waits
             FROM transactional_inbox_dead_letter AS first

@@ -198,6 +198,7 @@ $$;
 -- Copies the topic and source names of earlier runs into twinbox_name, so that a rename can be detected. The watermarks do not record a query, so
 -- assume that every topic with this source has run the given query.
 
+-- Call this function before twinbox_use_names, so that a topic that has read its source before is not mistaken for a renamed one.
 CREATE OR REPLACE FUNCTION produce_recall_names(its_topic text, its_source text, query_hash text)
 RETURNS void
 LANGUAGE sql
@@ -315,6 +316,7 @@ AS $$
   WITH other AS (
     SELECT value AS name,
            -- The other topic's BigQuery tables may be unknown, because versions up to 0.6.0 did not record them.
+           -- Tables that were recorded for another source say nothing about this source.
            EXISTS (
              SELECT FROM produce_table
              WHERE topic_name = value
@@ -344,6 +346,7 @@ $$;
 -- ==== produce_since
 -- Returns the time from which a run reads: the watermark minus the lookback, but no earlier than the configured beginning.
 
+-- The lookback lets a run find rows that reached BigQuery late.
 CREATE OR REPLACE FUNCTION produce_since(beginning timestamptz, watermark timestamptz, lookback interval)
 RETURNS timestamptz
 LANGUAGE sql

@@ -1,6 +1,7 @@
 -- Returns when a consumer started, and the time (origin) from which `reconcile` expects it to have all events of its topic.
 WITH consumer AS (
   -- A subscription collects events before its consumer first runs, so date the consumer's start back to the oldest event it received.
+  -- This also covers the past events that `inbox-history` has imported.
   SELECT least(CAST(:began_at AS timestamptz), min(done_at)) AS began_at
   FROM pubsub_outbox_done
   WHERE id = ANY (ARRAY(SELECT twinbox_uuid(unnest(CAST(:first_keys AS text[])))))

@@ -24,6 +24,7 @@ SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
          -- The column "ids" is NULL above 100 events, which keeps the suggested repair command short.
+         -- The command then covers all dead events, all changed rows, or all events that were published in the same period.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)
          WHEN 'dead letter' THEN 'inbox-replay --reason=reconcile'
          WHEN 'changed' THEN concat('accept-changed --reason=reconcile', ' --ids=' || ids)

@@ -1,5 +1,5 @@
--- Checks the backup time that the operator has given. Returns the time of the consumer's last activity if it is later than the backup, which shows
--- that the backup time is wrong. Returns nothing if that activity is later than --stopped.
+-- Detects that the operator may have connected to the old database instead of the restored one. Returns the time of the consumer's last activity
+-- if it is later than the backup, because a restored database has no record of that time. Returns nothing if that activity is later than --stopped.
 SELECT to_char(activity AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
 FROM greatest(
   (SELECT seen_at FROM transactional_inbox_consumer WHERE consumer = :consumer),

@@ -3,7 +3,7 @@
 SELECT topic_name FROM produce_run WHERE backfill = '' AND started_at > CAST(:backup AS timestamptz) - interval '7 days'
 UNION
 -- Also include topics that run rarely. Their lost events must be emitted again soon, because Twinbox marks events as possible duplicates for only 35
--- days after a restore.
+-- days after a restore. Even if no run was due since the backup, somebody may have started one by hand.
 SELECT topic_name FROM produce_schedule
 EXCEPT
 SELECT name FROM twinbox_pause WHERE part = 'produce'

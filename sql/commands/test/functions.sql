@@ -28,6 +28,7 @@ SELECT topic_name, event_key, pg_temp.readable_payload(payload) AS payload, due_
 FROM pubsub_outbox_scheduled;
 
 -- Runs an SQL script inside the test's transaction. Restores search_path afterwards if the script has cleared it, as pg_dump's scripts do.
+-- The script runs in a function so that it cannot commit.
 CREATE FUNCTION pg_temp.run(statements text)
 RETURNS void
 LANGUAGE plpgsql

@@ -2,7 +2,8 @@
     id: replay
     description: Retries stored messages when their backoff has ended or an operator replays them
     note: >-
-      Polls only when a stored message may be due and the consumer has capacity for it.
+      Polls only when a stored message may be due and the consumer has capacity for it. A stored message is deleted in the
+      transaction that commits the handler's changes. That transaction also takes the next message of the same ordering key.
     from:
       id: replay-poll
       uri: scheduler

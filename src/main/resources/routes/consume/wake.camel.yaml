@@ -1,6 +1,6 @@
 - route:
     id: wake
-    description: Releases stored messages that wait for an earlier message which no longer exists, for example after a database restore
+    description: Releases stored messages that wait for an earlier message which no longer exists or was already applied, for example after a restore
     from:
       id: wake-poll
       uri: scheduler

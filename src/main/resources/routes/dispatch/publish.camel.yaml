@@ -29,7 +29,7 @@
                   method: adjust
               - to:
                   id: publish-send
-                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if Pub/Sub gave no definite answer for any of them
+                  description: Publishes the events, and returns which ones Pub/Sub accepted or rejected. Fails if none was accepted or rejected
                   uri: google-pubsub
                   parameters:
                     projectId: "{{google.cloud.project}}"

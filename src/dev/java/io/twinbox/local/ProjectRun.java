@@ -65,7 +65,7 @@ public final class ProjectRun implements AutoCloseable {
   private boolean effectIsCorrect;
   private boolean isClosed;
 
-  /** Prepares a local run with PostgreSQL on {@code port}. All folders get {@code arguments}. */
+  /** The port is only a preference for PostgreSQL. All folders get {@code arguments}. */
   public ProjectRun(
       List<Path> roots, Map<String, String> arguments, int port, Guide guide, PrintWriter out) {
     this.roots = roots;

@@ -49,8 +49,8 @@ public final class Edition {
   }
 
   /**
-   * Returns whether the project has opted into the stricter rules of the given edition. An
-   * environment variable cannot undo twinbox.edition=0.9 in a properties file.
+   * Returns whether the topic or consumer has opted into the stricter rules of the given edition.
+   * No environment variable or option can undo twinbox.edition=0.9 in a properties file.
    */
   public static boolean includes(Environment settings, String edition) {
     return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))

@@ -26,7 +26,7 @@ final class HiddenCharacterCheck {
 
   /**
    * The text settings that are checked in addition to {@link #NAME_SETTINGS}. Numbers and durations
-   * need no check, because a hidden character makes their parsing fail.
+   * are left out, because they are checked when they are parsed.
    */
   private static final Set<String> TEXT_SETTINGS =
       Set.of(

@@ -76,7 +76,10 @@ public final class SettingNames {
             "Did you mean %s?".formatted(file.isEmpty() ? variable(nearest) : nearest)));
   }
 
-  /** Returns whether an environment variable looks like a misspelled or removed setting. */
+  /**
+   * Returns whether an environment variable looks like a misspelled or removed setting. Other
+   * variables, such as TWINBOX_VERSION, must be tolerated, because scripts and CI jobs use them.
+   */
   static boolean isNearSetting(String variable) {
     String letters = letters(variable);
     String nearest = nearest(letters);

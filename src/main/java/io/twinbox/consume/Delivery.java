@@ -26,7 +26,7 @@ final class Delivery implements SafeCopyProperty {
     /** Applies or stores the message, and throws if it can do neither. */
     void attempt(Delivery delivery);
 
-    /** Returns false once shutdown has begun, so that waiting messages go back to Pub/Sub. */
+    /** Returns false once the process or its route stops. Waiting messages are then given back. */
     boolean isOpen();
 
     /** Whether the database may have been restored since the message was read from it. */

@@ -38,6 +38,7 @@ public final class FirstQuery {
 
   private static void begin(BaseConnection driver, PreparedStatement query) throws SQLException {
     // Turn auto-commit on temporarily, so that the driver sends no BEGIN. The query has its own.
+    // Turning auto-commit off again does not commit the transaction.
     driver.setAutoCommit(true);
     try {
       query.execute();

@@ -59,9 +59,10 @@ public final class OwnSessions extends DriverManagerDataSource {
   }
 
   /**
-   * Gives prepared statements names that are unique across connections. Behind a pooler in
-   * transaction mode, the default names (S_1, S_2) could silently run another client's statement.
-   * This sets a private field, because the driver has no such setting.
+   * Gives prepared statements names that are unique across connections, because a pooler can switch
+   * to transaction mode after any check. With the default names (S_1, S_2), a COMMIT could then run
+   * another client's statement and report success. A unique name fails instead. This sets a private
+   * field, because the driver has no such setting.
    */
   private static void useUniqueStatementNames(Connection connection) throws SQLException {
     new DirectFieldAccessor(connection.unwrap(BaseConnection.class).getQueryExecutor())

@@ -155,7 +155,8 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
 
   /**
    * Registers a task as running, even during a pause. The process does not report itself as paused
-   * until the task has called {@link #end}.
+   * until the task has called {@link #end}. Work that hands over a task must call this before it
+   * ends, or a pause could be confirmed in between.
    */
   public synchronized void handOver() {
     working++;

@@ -9,8 +9,8 @@ import org.apache.camel.Exchange;
 import org.springframework.stereotype.Component;
 
 /**
- * Decides how many outbox events a thread locks at once. It takes fewer if events are large, so
- * that it does not lock more than it can read in one batch.
+ * Decides how many outbox events a thread locks at once. It takes fewer if events are large.
+ * Locking more than it can read in one batch would leave other threads and processes idle.
  */
 @ConditionalOnRouteSet("dispatch")
 @Component("claimSize")

@@ -89,6 +89,7 @@ public final class StatementFit {
         .query(PROCEDURES, (row, number) -> misfit(statement, row.getString(1)), (Object) names);
   }
 
+  /** Puts EXPLAIN before every statement in the SQL, because one without it would really run. */
   private static String explainEach(String sql) {
     StringBuilder all = new StringBuilder(sql);
     String code = new SqlText(sql).code();

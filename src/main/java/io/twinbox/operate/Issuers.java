@@ -63,6 +63,7 @@ final class Issuers implements ClientRegistrationRepository {
     }
   }
 
+  /** A placeholder counts as unset, because Spring Boot leaves it in place if it has no value. */
   private static boolean isSet(String value) {
     return StringUtils.hasText(value) && !value.startsWith("${");
   }

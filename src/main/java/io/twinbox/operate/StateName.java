@@ -49,7 +49,7 @@ public record StateName(String column, Map<String, String> when, String text) {
         .getOrDefault(state, state);
   }
 
-  /** Replaces the row's state if this name applies to it. The console does the same in api.js. */
+  /** Writes the manual's name into a result row that has this state. api.js mirrors this. */
   public void applyTo(Map<String, Object> row) {
     if (when.entrySet().stream().allMatch(e -> e.getValue().equals(row.get(e.getKey())))) {
       row.put(column, text);

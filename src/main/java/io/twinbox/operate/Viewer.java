@@ -57,7 +57,8 @@ final class Viewer {
             return run.get();
           });
     } catch (RuntimeException e) {
-      // Look at the original error, because a forbidden write also makes the rollback fail.
+      // Look at the original error. The pool closes a connection that refuses a write, so the
+      // rollback fails too.
       Throwable first = e instanceof TransactionSystemException t ? t.getOriginalException() : e;
       throw SqlState.isReadOnly(first) ? refusal() : e;
     }

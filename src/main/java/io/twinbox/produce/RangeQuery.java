@@ -43,7 +43,8 @@ public final class RangeQuery {
    *
    * @param range the time range to read (since, until), the cost limit (max_bytes_billed) and,
    *     except in a backfill, the watermark
-   * @param cost is called with the estimated bytes billed, or with null if they are unknown
+   * @param cost is called with 0, then with the estimate, and then with the bytes actually billed.
+   *     Each value replaces the previous one, and is null if BigQuery hides the number
    */
   public Pages run(
       Map<?, ?> range, Consumer<Long> cost, Consumer<String> progress, Consumer<String> warnings)

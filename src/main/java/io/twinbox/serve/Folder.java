@@ -35,6 +35,7 @@ public record Folder(Path dir, String topic, String subscription, String consume
     return has("handle.camel.yaml");
   }
 
+  /** Falls back to the subscription, as a consumer of external events need not name a topic. */
   public String pubSubTopic() {
     return topic.isEmpty() ? subscription : topic;
   }

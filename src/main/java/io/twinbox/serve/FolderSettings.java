@@ -64,7 +64,7 @@ final class FolderSettings {
 
   /**
    * Settings that all topics and consumers in a process must share. There is only one console to
-   * log in to, and events are published from only one database.
+   * log in to, and nothing would publish the events that a handler emits in a second database.
    */
   private static final List<String> ALWAYS_SHARED =
       List.of(

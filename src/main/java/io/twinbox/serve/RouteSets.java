@@ -54,7 +54,8 @@ public final class RouteSets {
   }
 
   /**
-   * Returns the route sets that each folder runs, minus those excluded with --without.
+   * Returns the route sets that each folder runs, minus those excluded with --without. Excluding a
+   * folder also excludes its subfolders. No other folder takes over the excluded work.
    *
    * @param leftOut the values of --without, each a route set, a folder, or FOLDER:ROUTE_SET
    */

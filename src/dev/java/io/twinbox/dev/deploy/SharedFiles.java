@@ -12,6 +12,7 @@ public record SharedFiles(Path project) {
 
   private static final String SOURCE = "io/twinbox/dev/shared/";
 
+  /** Returns the folder deploy, or deploy-twinbox if a service has its own folder deploy. */
   public Path deployDir() {
     Path deploy = project.resolve("deploy");
     boolean isTaken = Files.exists(deploy) && !isCopy(deploy.resolve("twinbox"));

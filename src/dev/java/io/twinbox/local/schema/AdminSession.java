@@ -206,6 +206,7 @@ public final class AdminSession implements AutoCloseable {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
       statement.execute(sql);
+      // PostgreSQL only warns if a GRANT has no effect, or if IF NOT EXISTS finds a table.
       for (SQLWarning next = statement.getWarnings(); next != null; next = next.getNextWarning()) {
         if (NOT_GRANTED.equals(next.getSQLState()) || TABLE_EXISTS.equals(next.getSQLState())) {
           throw next;

@@ -256,6 +256,7 @@ final class Loader {
     return (server.isShared() ? query(SERVER_STATE) : " ").split(" ", 2);
   }
 
+  /** A refused statement may already have run. Closing the session rolls it back. */
   private static UnsupportedException refusal(Step step) {
     return new UnsupportedException(
         step.at(0)

@@ -36,6 +36,7 @@ public record Amount(
     return amount == null ? 0 : Math.max(0, amount.stripTrailingZeros().scale());
   }
 
+  /** The difference is positive if the consumer has booked too much. */
   public BigDecimal difference() {
     return Objects.requireNonNullElse(postgres, BigDecimal.ZERO)
         .subtract(Objects.requireNonNullElse(bigQuery, BigDecimal.ZERO));

@@ -122,6 +122,7 @@ public final class TotalsReconciler {
     }
   }
 
+  /** Describes a failure. Rethrows a database outage, which must not be recorded as a result. */
   public static String describe(RuntimeException e) {
     if (SqlState.isTransient(e)) {
       throw e;

@@ -42,7 +42,10 @@ public final class CallSettleCommand implements Callable<Integer> {
   private static final List<String> CHOICES = List.of("keep", "make", "make-all", "waive");
   private static final int BATCH_SIZE = 200;
 
-  /** The most idempotency keys from the CSV file to look up in the outbox, to limit memory use. */
+  /**
+   * The most idempotency keys from the CSV file to look up in the outbox, to limit memory use. The
+   * limit is safe, because further keys stay unknown, and then no call is made.
+   */
   private static final int MAX_UNKNOWN_KEYS = 200_000;
 
   private final Environment environment;

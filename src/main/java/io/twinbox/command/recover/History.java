@@ -43,8 +43,8 @@ final class History {
    * @param undated the number of events that could be from before or after --calls-from
    * @param example the id of one of those events
    * @param datedFrom a time just after the last of those events was emitted
-   * @param withoutKey the number of events that lack the message key needed to skip their call
-   * @param unreadSource another query of the topic that may still emit events before --calls-from
+   * @param withoutKey the number of unpublished events that lack the key needed to skip their call
+   * @param unreadSource a source not read here that may still emit rows from before --calls-from
    */
   record Doubts(
       long undated,

@@ -201,7 +201,7 @@ public final class HistoryCommand implements Callable<Integer> {
     Instant since = from == null ? Instant.EPOCH : from.minus(Duration.ofDays(1));
     if (takesOver) {
       // Read BigQuery as far back as `produce` does, because even a very old row may have been
-      // published after --from.
+      // published after --from, or may not be published yet.
       Instant start =
           history.beginDating(source, topic.getRequiredProperty("twinbox.produce.from"));
       since = start.isBefore(since) ? start : since;
@@ -217,6 +217,7 @@ public final class HistoryCommand implements Callable<Integer> {
             page -> history.addRows(source, page));
   }
 
+  /** Throws if an external call that the previous system has made could be made again. */
   private void requireCertainty(Doubts doubts, boolean hasQuery) {
     if (doubts.undated() > 0) {
       throw new IllegalStateException(

@@ -38,8 +38,8 @@ final class HistoryInbox {
   }
 
   /**
-   * Stores a batch of past events for the consumer, and returns how many were stored. Unpublished
-   * events are not stored, because Pub/Sub will deliver them.
+   * Stores a batch of past events for the consumer, and returns how many were stored. Pub/Sub will
+   * deliver the unpublished events, so for them only the decision to skip their call is stored.
    */
   long add(Batch batch, boolean isPublished) {
     jdbc.update(

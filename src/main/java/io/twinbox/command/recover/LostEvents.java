@@ -68,6 +68,10 @@ final class LostEvents {
     return stored;
   }
 
+  /**
+   * Returns how far before the backup to search for lost events. A message that was still waiting
+   * in Pub/Sub at the time of the backup can be this old.
+   */
   private Duration retention() {
     return Duration.ofDays(
         inbox.jdbc().queryForObject(statement("retention"), parameters, Long.class));

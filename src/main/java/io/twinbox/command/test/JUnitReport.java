@@ -47,6 +47,7 @@ public final class JUnitReport {
         .formatted(escape(folder), escape(result.test()), outcome);
   }
 
+  /** Also replaces control characters, because XML has no way to write most of them. */
   private static String escape(Object text) {
     return HtmlUtils.htmlEscape(text.toString(), "UTF-8")
         .replaceAll("[\\p{Cc}\\p{Cs}\\uFFFE\\uFFFF&&[^\\t\\n]]", "?");

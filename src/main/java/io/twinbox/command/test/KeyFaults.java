@@ -64,7 +64,7 @@ final class KeyFaults {
     return faults.values().stream().flatMap(lines -> lines.stream().limit(MAX_EXAMPLES)).toList();
   }
 
-  /** Reports each event key for which the query has returned two different payloads. */
+  /** Reports each event key that has reached the outbox with two different payloads. */
   void findChanged(Sandbox database, Object part, String message) {
     for (String key :
         database.strings("SELECT event_key FROM produce_changed ORDER BY 1", Map.of())) {

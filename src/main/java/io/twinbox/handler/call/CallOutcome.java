@@ -19,7 +19,11 @@ public final class CallOutcome {
   /** The response that the handler receives, or null if there is none. */
   public String response;
 
-  /** Whether the call certainly had no effect at the external service, and so is safe to retry. */
+  /**
+   * Whether this attempt certainly had no effect at the external service. An earlier attempt may
+   * still have had one. If true, the response is not stored, so the next attempt runs the call
+   * again.
+   */
   public boolean notCarriedOut;
 
   /** Whether a call with several HTTP requests has failed after one of them had succeeded. */

@@ -223,7 +223,8 @@ public final class CallThrottle {
         if (!hasUsedSlot) {
           slots.cancelReservation(clock.instant());
         }
-        // Stored and new messages take turns to make calls. None was made, so give the turn back.
+        // Stored and new messages take turns to make calls. No outcome was recorded for this call,
+        // so give the turn back.
         storedAreNext = stored;
         onlyHost.cancelReservation(clock.instant());
         losses.refund();

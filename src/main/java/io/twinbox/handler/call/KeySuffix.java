@@ -24,7 +24,11 @@ final class KeySuffix {
 
   private KeySuffix() {}
 
-  /** Returns the fixed text that the route appends to idempotency keys, or null if unknown. */
+  /**
+   * Returns the fixed text that the route appends to idempotency keys, or null if it is unknown.
+   * Also returns null if the call may send several requests, because one row of the export would
+   * then not prove that the whole call was made.
+   */
   static String of(CamelContext camel, List<RouteDefinition> routes) {
     List<String> keys =
         Steps.of(routes).stream()

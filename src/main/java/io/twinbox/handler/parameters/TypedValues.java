@@ -213,7 +213,8 @@ record TypedValues(
 
   /**
    * Converts a number for a parameter whose inferred type is an integer. The number may still be a
-   * fraction, such as 19.99 in {@code :#total > 0}. Throws if an integer column would round it.
+   * fraction, because a mere comparison with 0 makes PostgreSQL infer that type. Throws if an
+   * integer column would round the fraction, unless the SQL multiplies or divides it first.
    */
   private Object number(int i, String integer, String text) throws SQLException {
     BigDecimal number = parse(text);

@@ -97,7 +97,10 @@ public final class Lookups {
     mayTakeOtherPath = true;
   }
 
-  /** Saves the results of new SQL lookups, so that a retry of the call uses the same values. */
+  /**
+   * Saves the results of new SQL lookups, so that a retry of the call uses the same values. This
+   * must run before each request with side effects, and before the handler gets the response.
+   */
   void keep() {
     if (!notYetKept.isEmpty()) {
       database.keep(JSON.valueToTree(notYetKept).toString());

@@ -40,6 +40,7 @@ public class RequestRunner {
     return call.hasResponse() ? text(exchange.getMessage()) : null;
   }
 
+  /** Returns the route's final body as text. Replaces NUL, which PostgreSQL cannot store. */
   private static String text(Message answer) {
     Object body = answer.getBody();
     String text =

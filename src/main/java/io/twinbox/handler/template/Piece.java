@@ -11,7 +11,7 @@ sealed interface Piece {
   /** Returns this piece as the route's steps see it. Idempotency keys are built from this text. */
   String text();
 
-  /** Returns the unescaped text, with numbers written as 1000 rather than 1E+3. */
+  /** Returns the text before the enclosing template escapes it, with 1E+3 written as 1000. */
   default String readable() {
     return text();
   }

@@ -20,7 +20,8 @@ import org.apache.camel.support.ExpressionAdapter;
 
 /**
  * Remembers which parts of a rendered template are inserted values, so that they can be escaped
- * later. This is kept apart from the text, so that route steps still see ordinary strings.
+ * later. Route steps still see ordinary strings. Each string is recognised by object identity, so a
+ * copy of it loses this information.
  */
 public final class Texts {
 
@@ -61,8 +62,8 @@ public final class Texts {
   }
 
   /**
-   * Turns off Twinbox's escaping and number formatting for an expression that builds an idempotency
-   * key. They would change the key, and a retry after an upgrade must send the same key as before.
+   * Keeps JSON unescaped and numbers unformatted while an expression builds an idempotency key. A
+   * retry after an upgrade must send the same key as before.
    */
   public static Expression forKey(Expression original) {
     return wrap(
@@ -80,7 +81,7 @@ public final class Texts {
 
   /**
    * Makes an expression escape inserted values even in a handler, where escaping is normally off.
-   * This is needed when a handler invokes a route of {@code call.camel.yaml}.
+   * This is needed when the handler and the call share a route.
    */
   public static Expression evenInHandler(Expression original) {
     return wrap(

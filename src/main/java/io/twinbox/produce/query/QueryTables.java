@@ -37,8 +37,8 @@ public final class QueryTables {
 
   /**
    * SQL that adds BigQuery's pseudo-columns, such as _PARTITIONTIME, to the test data that replaces
-   * a table. They are put in a separate STRUCT column, so that {@code alias.*} still returns only
-   * the regular columns.
+   * a table. Only real tables can have them, so they are put in a separate STRUCT column. That way,
+   * {@code alias.*} still returns only the regular columns.
    */
   private static final String WITH_PSEUDO_COLUMNS =
       """
@@ -92,7 +92,7 @@ public final class QueryTables {
   private final List<Use> names = new ArrayList<>();
   private final List<Use> stars = new ArrayList<>();
 
-  /** Where each BigQuery pipe query with an implicit {@code SELECT *} ends. */
+  /** The end positions of the BigQuery pipe queries that implicitly select all columns. */
   private final List<Use> pipeEnds = new ArrayList<>();
 
   public QueryTables(String sql) {
@@ -149,6 +149,7 @@ public final class QueryTables {
     nested.forEach(use -> read(use.token, new Scope(use.scope), false));
   }
 
+  /** A join condition may contain IS DISTINCT FROM, which is followed by a value, not a table. */
   private static boolean isOperand(List<Token> tokens, int i) {
     return at(tokens, i - 1).is("FROM") && at(tokens, i - 2).is("DISTINCT");
   }

@@ -211,7 +211,8 @@ public final class RowLimit {
    * Throws if the query's LIMIT has cut off rows that no later run would read. Call this after
    * reading the whole result.
    *
-   * @param watermark the watermark at the start of the run, or null for a backfill
+   * @param watermark the watermark at the start of the run, or null for a backfill, which reads
+   *     each step only once and so would never read the rows that were cut off
    */
   public void finish(Instant watermark, Consumer<String> warning) {
     limits.forEach(limit -> finish(limit, watermark, warning));

@@ -266,6 +266,7 @@ public final class Select {
       return found;
     }
 
+    /** When a whole row is traced, the columns that {@code * EXCEPT (a)} keeps are not traced. */
     private static boolean excludes(Column star, String name) {
       return star.value.stream()
           .filter(token -> token.is("EXCEPT|REPLACE") && token.inside() != null)
@@ -304,6 +305,7 @@ public final class Select {
       }
     }
 
+    /** Also looks the name up as a subquery's alias, which on its own means the whole row. */
     private boolean isComputed(Select select, Token name) {
       return inSources(select, name.qualifier(), name.name())
           || inSources(select, name.text(), "*");

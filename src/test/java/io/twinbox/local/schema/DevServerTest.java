@@ -74,7 +74,7 @@ class DevServerTest extends ProjectWithSchema {
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "developer"})
-  void loadingADumpAndItsGrantsLeavesTheServerUnchanged(String user) throws Exception {
+  void loadingADumpLeavesNoRolesOrDatabasesBehindOnTheServer(String user) throws Exception {
     tables(
         """
         CREATE DATABASE shop;
