@@ -515,9 +515,9 @@ CREATE TABLE twinbox_tick (
 
 -- VIEWS
 
--- Lists, for each state of a call, the repairs that call_decide allows, the advice for a group of failures, and the next
--- step for one message. Allowing "replay" also allows replay:error, replay:id and replay:sql. A group with mixed states
--- gets the advice of the row with the highest "caution".
+-- Lists the allowed repairs and the advice for operators for each state of an external call. In the column "allows",
+-- "replay" also allows every variant of replay. For a group of calls in different states, operators see the advice with
+-- the highest "caution".
 CREATE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
 FROM (VALUES
@@ -575,15 +575,15 @@ LEFT JOIN (VALUES
    'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
 ) AS advice (kind, repairs, advice, next_step) USING (kind);
 
--- The stored messages that have a message key and are not discarded, each with the row of call_rule for the state of its
--- call.
+-- Lists the stored messages with the state of their external call, and the rule for that state from the view call_rule.
+-- Leaves out discarded messages and those without a message key.
 CREATE VIEW inbox_call AS
 SELECT l.id, l.consumer, l.idempotency_key AS key, rule.*
 FROM transactional_inbox_dead_letter AS l
 -- OFFSET 0 makes PostgreSQL look up one call at a time, even if its statistics are wrong after a restore.
 CROSS JOIN LATERAL (
   SELECT CASE WHEN i.consumer IS NULL THEN call_state(same, c) ELSE 'none' END
-  -- Look the stored message up again, because passing the outer row into the subquery would read its payload.
+  -- Select the stored message a second time, because passing the outer row "l" to call_state would needlessly load its payload.
   FROM transactional_inbox_dead_letter AS same
   LEFT JOIN transactional_inbox_call AS c ON c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key
   LEFT JOIN transactional_inbox AS i ON i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key
@@ -617,7 +617,7 @@ WHERE discarded_at IS NULL
 CREATE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Pods of earlier versions count failures in transactional_inbox_failure. Ignore old rows, which remain when a message expires in Pub/Sub.
+-- Only older Twinbox versions record failures in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -684,7 +684,7 @@ CREATE VIEW produce_schedule AS
 SELECT name AS topic_name, source, schedule, due_at, seen_at, greatest(now() - due_at, interval '0') AS overdue
 FROM (SELECT DISTINCT ON (name, source) * FROM twinbox_tick WHERE job = 'produce' ORDER BY name, source, seen_at DESC) AS t
 WHERE schedule <> ''
-  -- Hide a source that has not been seen for two days and has no recorded runs left, because it has been removed.
+  -- Hide removed sources, which are those that no process has reported for two days and that have no rows in produce_run.
   AND (seen_at > now() - interval '2 days' OR EXISTS (SELECT FROM produce_run AS r WHERE r.topic_name = t.name AND r.source = t.source));
 
 CREATE VIEW produce_watermark_status AS
@@ -756,7 +756,7 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The remaining columns exist for compatibility with the first version. lock_id and locked_at are NULL, because claims are now row locks.
+       -- The remaining columns keep queries that were written for Twinbox's first version working. lock_id and locked_at are no longer used.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
@@ -773,8 +773,8 @@ SELECT id, topic_name, source, ordering_key, NULL, 'scheduled', due_at, 0, NULL,
 FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
--- The differences that reconcile has found, unless a later run has found their time range balanced, or an operator has
--- accepted them.
+-- The unresolved differences in totals that `reconcile` has found. A difference is resolved once an operator accepts it,
+-- or a later run finds none.
 CREATE VIEW reconcile_open AS
 SELECT id, consumer, name, checked_at, since
 FROM reconcile_result AS d
@@ -783,8 +783,8 @@ WHERE result = 'different' AND accepted_at IS NULL
                   WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
                     AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
 
--- Events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id
--- have the same kind of error, and the same repairs.
+-- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same
+-- group_id failed in the same way, so an operator can repair them together.
 CREATE VIEW twinbox_failure AS
 SELECT 'group-' || to_hex(hashtextextended(concat_ws(' ', part, name, state, call_state, key IS NULL, partly_done), error_kind) & 281474976710655) AS group_id,
        part, name, state, call_state, id, place, key, ordering_key, attempts, error, first_at, last_at, next_attempt_at, partly_done
@@ -793,16 +793,16 @@ FROM (SELECT 'inbox' AS part, l.consumer AS name, CASE l.due_at WHEN 'infinity' 
              coalesce(l.error_kind, twinbox_error_kind(l.reason)) AS error_kind,
              least(l.stuck_since, l.last_dead_at) AS first_at, l.last_dead_at AS last_at,
              CASE WHEN l.replay THEN now() ELSE nullif(l.due_at, 'infinity') END AS next_attempt_at,
-             -- partly_done is NULL instead of false, so that it does not change the hashed group_id of other failures.
+             -- partly_done is NULL instead of false, so that it does not change the group_id of ordinary failures (concat_ws skips NULL).
              CASE WHEN m.call_state = 'unknown' THEN (
                SELECT true FROM transactional_inbox_call AS c WHERE c.consumer = l.consumer AND c.idempotency_key = l.idempotency_key AND c.partly_done)
              END AS partly_done
       FROM transactional_inbox_dead_letter AS l
       JOIN inbox_message AS m USING (id)
-      -- Select the states 'dead' and 'retrying' by the table's columns, so that PostgreSQL can estimate the number of rows.
+      -- Filter on the table's columns instead of the view's computed state ('dead' or 'retrying'), so PostgreSQL can estimate rows.
       WHERE l.discarded_at IS NULL
         AND (l.due_at = 'infinity' OR l.due_at IS NOT NULL AND l.failures > 0)
-        -- OFFSET 0 prevents an anti-join, for which PostgreSQL would expect one row, and choose plans that take minutes for a large group.
+        -- OFFSET 0 prevents an anti-join. PostgreSQL would underestimate its rows, and choose a plan that can take minutes.
         AND NOT EXISTS (SELECT FROM transactional_inbox AS i WHERE i.consumer = l.consumer AND i.idempotency_key = l.idempotency_key OFFSET 0)
       UNION ALL
       -- The time at which Pub/Sub rejected an event is not recorded, so first_at is when the event was emitted, and last_at is NULL.
@@ -855,30 +855,32 @@ FROM twinbox_pause AS p;
 --   Defined in V7, V9, V42.
 
 -- call_answer_all(ids bigint[], answer text, reason text) RETURNS bigint
---   Gives the calls of several stored messages the same response, replacing any stored one, and retries the messages. Only
---   calls with repeat-call=0s qualify, because other calls, such as payments, each need their own response.
+--   Stores one response for the calls of several stored messages, replacing any they had, and retries the messages. This is
+--   allowed only for calls that Twinbox never repeats (repeat-call=0s), such as sending a mail. Other calls, such as
+--   payments, each need their own response.
 --   Defined in V34, V38, V42.
 
 -- call_begin(its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval) RETURNS TABLE(call_key text, response text, first_made timestamptz, forgotten boolean, route_changed boolean, maybe_busy boolean, began timestamptz)
 --   Records the start of an attempt to make a message's call, and returns what is known about earlier attempts. Returns no
---   row if the message is applied or discarded, duplicates a stored message that will be retried, or is held back by its
---   ordering key.
+--   row if no call is due, because the message is already applied, discarded, stored for a retry, or waiting behind an
+--   earlier message.
 --   Defined in V15, V34.
 
 -- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
---   Makes a repair, named by change, to the calls of stored messages where call_rule allows it. Retries those messages and
---   returns their number. responses has an entry for each id: the new response or, for "resend", a text that the stored
---   response must contain.
+--   Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which
+--   the view call_rule forbids the repair. "change" names the repair, such as 'answer' or 'repeat'. "responses" has the
+--   response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response.
 --   Defined in V42, V50.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
---   Makes dead letters of the given stored messages whose calls a restore has left in doubt, marks their calls, and returns
---   their number. A restore sets anew, to include messages of any age and calls that were settled after an earlier restore.
+--   Turns the given stored messages into dead letters if their external calls may have been made before a restore. Marks
+--   those calls as in doubt, and returns the number of messages. If "anew" is true, as in the command `restore`, it also
+--   covers old messages, and ignores what operators decided after earlier restores.
 --   Defined in V41, V50, V55.
 
 -- call_doubt_advice(its_consumer text) RETURNS text
 --   Returns the advice that tells an operator which calls to export from the external service for the command call-settle.
---   Defined in V41, V43, V50, V56.
+--   Defined in V41, V43, V50, V55.
 
 -- call_doubt_reason(doubt text) RETURNS text
 --   Returns the error to store with a message whose call is in doubt, or NULL for any other call. Do not reword these
@@ -886,13 +888,13 @@ FROM twinbox_pause AS p;
 --   Defined in V41.
 
 -- call_doubt_start(its_consumer text) RETURNS timestamptz
---   Returns the earliest time at which any of a consumer's calls in doubt may have been made, allowing for messages that
---   have yet to arrive.
+--   A restore erases the records of recent external calls. Returns the earliest time at which the consumer may have made
+--   such a call, even if its message has not been redelivered yet.
 --   Defined in V43.
 
 -- call_files_changed(its_consumer text, its_key text, its_files text) RETURNS boolean
---   Returns whether a call's templates, further routes or jars have changed since an earlier attempt with an unknown
---   outcome. If there is no such attempt, records their hash. Call this function after call_begin, in the same transaction.
+--   Returns whether a call's templates, helper routes or jars have changed since an earlier attempt that may have succeeded.
+--   Without such an attempt, saves their hash for the next comparison. Must run after call_begin, in the same transaction.
 --   Defined in V35.
 
 -- call_forget_lookups() RETURNS trigger
@@ -901,7 +903,8 @@ FROM twinbox_pause AS p;
 --   Defined in V19, V26.
 
 -- call_is_in_flight(running timestamptz[], last_called_at timestamptz, last_failed_at timestamptz) RETURNS boolean
---   Returns whether a process may be making a call right now. An attempt that has not ended counts for ten minutes.
+--   Returns whether a call to an external service may be in progress. An unfinished attempt is assumed to be over after ten
+--   minutes.
 --   Defined in V15.
 
 -- call_prevent(its_consumer text, its_key text) RETURNS boolean
@@ -910,34 +913,36 @@ FROM twinbox_pause AS p;
 --   Defined in V15.
 
 -- call_repeat(ids bigint[], never_made boolean, reason text) RETURNS bigint
---   Repeats the refused calls of stored messages with a new idempotency key. With never_made, repeats calls with an unknown
---   outcome instead. Skips a call if one of its requests has succeeded.
+--   Retries calls that the external service has refused, with a new idempotency key. With never_made, it instead retries
+--   calls that an operator has confirmed never took effect. Calls that have partly succeeded are skipped.
 --   Defined in V7, V9, V38, V41, V42.
 
 -- call_settings_advice(its_consumer text) RETURNS text
---   Returns the advice to export the calls of both the old and the new account, if the consumer's settings have changed
---   since its first call in doubt. Returns NULL if they have not.
+--   Returns a warning for an operator who exports calls from the external service after a restore. It says that the consumer
+--   may have switched accounts, so the export must cover both. Returns NULL if the consumer's settings have not changed
+--   since its earliest call in doubt.
 --   Defined in V50.
 
 -- call_settings_changed(its_consumer text, its_key text, its_settings text, is_repeatable boolean) RETURNS boolean
---   Returns whether an earlier attempt with an unknown outcome may have used other settings, and if not, records the current
---   settings. Call this function after call_begin, in the same transaction. is_repeatable means that nothing else forbids
---   repeating the call.
+--   Returns whether a call's settings, such as its URL, may have changed since an earlier attempt that may have succeeded.
+--   Also records the result. Pass is_repeatable as false if something else already blocks the retry. Must run after
+--   call_begin, in the same transaction.
 --   Defined in V50.
 
 -- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
---   Settles calls in doubt as not made, and retries their messages. Each call is then made with its old idempotency key,
---   unless waive is true or the call was already waived.
+--   Retries messages after a restore, once an operator has confirmed that their external calls were never made. The calls
+--   keep their idempotency keys. If "waive" is true, now or in an earlier repair, the messages are applied without making
+--   the calls.
 --   Defined in V41, V42.
 
 -- call_start_over(ids bigint[], reason text) RETURNS bigint
---   Repeats calls with an unknown outcome from their first request, with a new idempotency key, even if some requests have
---   succeeded.
+--   Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that
+--   have succeeded.
 --   Defined in V38, V42.
 
 -- call_state(l transactional_inbox_dead_letter, c transactional_inbox_call) RETURNS text
---   Returns the state of a stored message's call, as listed in the view call_rule. The view inbox_message shows only the
---   part before the first comma.
+--   Returns the state of a stored message's call to an external service, such as 'in flight'. The view call_rule lists all
+--   states.
 --   Defined in V42, V50.
 
 -- inbox_analyze() RETURNS void
@@ -945,8 +950,8 @@ FROM twinbox_pause AS p;
 --   Defined in V16.
 
 -- inbox_assign_key(id bigint, key text, reason text) RETURNS bigint
---   Assigns a message key to a dead letter that arrived without one, so that it can be replayed. A second call corrects the
---   key. Does nothing if the key is already in the inbox.
+--   Sets the message key of a dead letter that arrived without one, so that it can be replayed. Run it again to correct a
+--   mistyped key. Does nothing if the key is already in the inbox.
 -- inbox_assign_key(id bigint, key text, reason text, who text) RETURNS bigint
 --   Defined in V4, V5.
 
@@ -962,23 +967,26 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean) RETURNS bigint
---   Makes dead letters of stored messages that could be applied twice, because a restored outbox may emit their event again
---   under another id. are_fresh means that the messages came from Pub/Sub, rather than being copied from an outbox.
+--   After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again
+--   with new ids, and would then be applied twice. Pass are_fresh as true for messages just received from Pub/Sub, and false
+--   when a restore checks all stored messages.
 --   Defined in V41.
 
 -- inbox_doubt_ends(since timestamptz, attributes json) RETURNS timestamptz
---   Returns when the doubt ends in a chain of events after a restore. A message that falls due later no longer puts its
---   follow-up events in doubt.
+--   Returns the cutoff for treating follow-up events as possible duplicates after a restore. A message that is due later
+--   does not pass its "in doubt" mark on to them. Without a cutoff, a chain of events such as monthly renewals would stay in
+--   doubt forever.
 --   Defined in V50.
 
 -- inbox_doubt_since(its_consumer text, attributes json, published_at timestamptz) RETURNS timestamptz
---   Returns the earliest time at which a message in doubt may have been handled, or NULL if it is not in doubt. A message is
---   in doubt if its event was emitted before the end of a restore, or has the attribute outbox_doubt.
+--   Returns the earliest time at which a message may have been handled before a database restore, or NULL if no restore
+--   affects the message.
 --   Defined in V41.
 
 -- inbox_doubt_until(its_consumer text) RETURNS timestamptz
---   Returns the time before which a consumer's events are in doubt, or NULL if there was no restore or the consumer first
---   started long after it.
+--   Returns when the latest database restore ended. Events from before then may be duplicates, because the restore may have
+--   erased their inbox rows. Returns NULL if there was no restore, or if the consumer is too new to have received such
+--   events.
 --   Defined in V41, V47.
 
 -- inbox_erase_discarded(its_consumer text, retention interval) RETURNS bigint
@@ -986,7 +994,7 @@ FROM twinbox_pause AS p;
 --   Defined in V10.
 
 -- inbox_erase_message(its_consumer text, its_key text) RETURNS void
---   Erases one consumer's copy of a message for twinbox_erase, and keeps later deliveries from being applied.
+--   Erases one consumer's copy of a message, and prevents it from being applied if Pub/Sub delivers it again.
 --   Defined in V10.
 
 -- inbox_event_id(attributes json) RETURNS uuid
@@ -994,15 +1002,16 @@ FROM twinbox_pause AS p;
 --   Defined in V20, V28.
 
 -- inbox_find(topic text, source text, its_consumer text, ids text) RETURNS TABLE(id bigint, name text)
---   Calls inbox_find with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
+--   An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. Reads that setting from the
+--   database.
 -- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
---   Finds a consumer's stored messages for a list of ids and groups of failures. A stored message's own id also finds a
---   message of another consumer. The column "name" has the id that was found, or the list entry if nothing was found.
+--   Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A
+--   numeric row id also finds another consumer's message. Entries without a match are returned with a NULL id.
 --   Defined in V20, V28.
 
 -- inbox_has_applied(its_consumer text, before timestamptz) RETURNS boolean
---   Returns whether a consumer had applied any message before the given time. Discarded and erased messages do not count,
---   although their keys are in the inbox: an erased message may never have arrived.
+--   Returns whether a consumer had applied any message before the given time. Ignores inbox entries for discarded or erased
+--   messages.
 --   Defined in V41.
 
 -- inbox_has_random_id(attributes json) RETURNS boolean
@@ -1010,7 +1019,8 @@ FROM twinbox_pause AS p;
 --   Defined in V41.
 
 -- inbox_is_postponed(due_at timestamptz) RETURNS boolean
---   Returns whether a stored message is due later than any retry would be, Retry-After included.
+--   Returns whether a stored message's retry is scheduled further ahead than any backoff allows, which means that the clock
+--   was wrong.
 --   Defined in V23.
 
 -- inbox_key_is_free(its_consumer text, its_key text) RETURNS boolean
@@ -1036,13 +1046,13 @@ FROM twinbox_pause AS p;
 --   Defined in V28.
 
 -- inbox_next_attempt(failures integer) RETURNS timestamptz
---   Returns when to retry a message after the given number of failures. The backoff has jitter, and grows fourfold each time
---   up to 5 minutes, so 10 attempts take about 20 minutes.
+--   Returns the time of a failed message's next attempt. The delay is randomised, and grows fourfold with each failure, up
+--   to about 5 minutes.
 --   Defined in V6.
 
 -- inbox_next_step(state text, call_state text, replay boolean, key text) RETURNS text
 --   Returns a text that tells an operator what happens next to a stored message, or how to repair it.
---   Defined in V37, V42, V56.
+--   Defined in V37, V42, V55.
 
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
@@ -1051,9 +1061,9 @@ FROM twinbox_pause AS p;
 --   Defined in V36.
 
 -- inbox_pass_on_doubt() RETURNS trigger
---   A trigger that passes a message's doubt on to its follow-up events, unless the message fell due after inbox_doubt_ends.
---   A message in doubt is always stored, and its row is deleted just before its handler runs. The trigger then sets
---   twinbox.doubt for pubsub_outbox_enqueue.
+--   A trigger that marks the events that a handler emits as possible duplicates, if the handler may already have emitted
+--   them before a restore. It fires when a stored message is deleted, just before its handler runs. pubsub_outbox_enqueue
+--   reads the mark from the variable twinbox.doubt.
 --   Defined in V41, V50.
 
 -- inbox_read_old_error() RETURNS trigger
@@ -1075,8 +1085,9 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- inbox_replay_kind(error_like text, has_ids boolean) RETURNS text
---   Returns the kind of a replay, as call_rule names it. A replay whose filter quotes an error that a restore has stored is
---   "replay:error", and may release messages in doubt. Do not reword the phrases (see ErrorProtocolTest).
+--   Returns whether a replay selects its messages by an error that a restore has written, by id, or in another way. The view
+--   call_rule uses this to decide whether messages that the restore has blocked may be replayed. Do not reword the pattern's
+--   phrases (see ErrorProtocolTest).
 --   Defined in V42.
 
 -- inbox_restore(its_consumer text, events jsonb, reason text) RETURNS bigint
@@ -1085,8 +1096,8 @@ FROM twinbox_pause AS p;
 --   Defined in V11, V24.
 
 -- inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text) RETURNS bigint
---   Makes dead letters of all stored messages without a response, because their calls may have been made after the backup.
---   Only earlier versions of Twinbox use this function instead of call_doubt.
+--   Kept for earlier versions of Twinbox, which use it instead of call_doubt. After a restore, turns stored messages without
+--   a saved response into dead letters, because a retry could repeat their external calls.
 --   Defined in V11.
 
 -- inbox_spell(topic text, source text, its_consumer text, key_parts text, names text[]) RETURNS text[]
@@ -1094,15 +1105,14 @@ FROM twinbox_pause AS p;
 --   Defined in V28.
 
 -- inbox_store_history(its_consumer text, events jsonb, reason text) RETURNS bigint
---   Stores a topic's past events for a consumer, and records for each whether its call is waived. An event without a
---   message_id is not published yet, so it is not stored. Messages that came from Pub/Sub or have been attempted stay
---   unchanged.
+--   Gives a consumer a topic's past events, as stored messages. Also records which events must be applied without calling
+--   the external service. Messages that the consumer has already received or tried to apply stay unchanged.
 --   Defined in V24, V30.
 
 -- inbox_take(its_consumer text, max_attempts integer, most integer) RETURNS SETOF transactional_inbox_dead_letter
---   Claims stored messages that are due or replayed, and returns them with the messages that they hold back (due_at is
---   NULL). The attempt is counted in advance and holds no lock, so a message that crashes its process is retried a minute or
---   two later, and finally becomes a dead letter.
+--   Claims the stored messages that are due or marked for replay. Also returns the later messages with the same ordering
+--   keys. A claim holds no lock. It counts an attempt and postpones the message by a minute or two, so a message that keeps
+--   crashing its process eventually becomes a dead letter.
 --   Defined in V6.
 
 -- inbox_time(attributes json, name text) RETURNS timestamptz
@@ -1115,8 +1125,8 @@ FROM twinbox_pause AS p;
 --   Defined in V6.
 
 -- outbox_add_doubt(attributes jsonb, created_at timestamptz) RETURNS jsonb
---   Returns an event's attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its
---   restore.
+--   Marks an event as a possible duplicate (attribute outbox_doubt) if it was emitted after a backup was taken and before
+--   its restore ended.
 --   Defined in V43.
 
 -- outbox_attributes(attributes jsonb) RETURNS jsonb
@@ -1124,14 +1134,14 @@ FROM twinbox_pause AS p;
 --   Defined in V5, V10.
 
 -- outbox_cancel(topic text, event_key text, source text DEFAULT 'service'::text) RETURNS boolean
---   Cancels a scheduled event, if the caller's transaction commits. Returns true if the event was never emitted and never
---   will be, also when the call is repeated. An unknown key returns false, and can still be used.
+--   Cancels a scheduled event as part of the caller's transaction. Returns true if the event is cancelled, now or earlier.
+--   For an unknown event key, it returns false, and does not prevent a later event with that key.
 --   Defined in V54.
 
 -- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
 --   Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new
 --   payload is not published.
---   Defined in V47, V54, V56.
+--   Defined in V47, V54, V55.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
 --   Counts the events of a topic that are scheduled, waiting to be published, or dead.
@@ -1149,8 +1159,8 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- outbox_doubt(since timestamptz) RETURNS jsonb
---   Builds the attribute outbox_doubt, which says that an event may already have been published at the given time or later.
---   Returns {} for NULL.
+--   Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which
+--   the original may have been published. Returns an empty object if that time is NULL.
 --   Defined in V41.
 
 -- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
@@ -1167,13 +1177,13 @@ FROM twinbox_pause AS p;
 --   Defined in V1.
 
 -- outbox_events_of(topic text, its_consumer text, key_parts text, keys text[], read_payloads boolean) RETURNS TABLE(key text, event uuid)
---   Finds the events that have the given message keys, for a consumer that sets twinbox.consume.key. Looks among the erased
---   events and, if read_payloads is true, also scans the topic's payloads.
+--   Finds events by their custom message keys (twinbox.consume.key). That requires reading all of the topic's payloads. If
+--   read_payloads is false, it finds only erased events, whose keys are stored.
 --   Defined in V28, V47.
 
 -- outbox_find(topic text, source text, ids text) RETURNS TABLE(id uuid, name text)
---   Finds the events for a list of ids, event keys and groups of failures. The column "name" has the id that was found, or
---   the list entry if nothing was found.
+--   Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is
+--   returned with a NULL id.
 --   Defined in V20, V28.
 
 -- outbox_id_of(topic text, source text, given text) RETURNS uuid
@@ -1182,13 +1192,13 @@ FROM twinbox_pause AS p;
 --   Defined in V20.
 
 -- outbox_is_postponed(due_at timestamptz) RETURNS boolean
---   Returns whether an event is due later than any retry would be.
+--   Returns whether an event's next attempt is further ahead than the longest retry delay, which suggests that the clock was
+--   wrong.
 --   Defined in V23.
 
 -- outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint) RETURNS SETOF uuid
---   Finds the events whose event keys start with a prefix, in one topic or, if topic is NULL, in all. With whole_word, no
---   letter or digit may follow the prefix. If more than max_events and more than 1,000 events match, those with the lowest
---   keys may be left out.
+--   Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77
+--   finds INV-77/reminder, but not INV-770. If more than max_events match, those whose keys sort first may be left out.
 --   Defined in V54.
 
 -- outbox_message_key(key_parts text, event uuid) RETURNS text
@@ -1238,7 +1248,8 @@ FROM twinbox_pause AS p;
 --   Defined in V1, V12.
 
 -- outbox_replay(ids uuid[], reason text) RETURNS bigint
---   Makes dead events, and events that a wrong clock has postponed, due for publishing now.
+--   Queues the given events for publishing now, if they are dead or a wrong system clock has put their due time in the
+--   future.
 -- outbox_replay(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(replayed bigint, more boolean, last_due_at timestamptz)
 --   Defined in V4, V5, V23.
 
@@ -1246,13 +1257,13 @@ FROM twinbox_pause AS p;
 --   Defined in V5.
 
 -- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
---   Warns that the event key of a cancelled or emitted event was used for a new event. If the caller may only be retrying,
---   or repeating work after a restore, warns only if the payload has changed.
+--   Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a
+--   database restore are expected, and cause no warning.
 --   Defined in V54.
 
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
---   Publishes published or discarded events again, under the same id. Skips cancelled events, and events whose payload has
---   been deleted.
+--   Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose
+--   payload was deleted.
 -- outbox_republish(topic text, published_from timestamptz, published_until timestamptz, reason text, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint, next_from timestamptz, last_due_at timestamptz)
 --   Defined in V4, V5, V11, V22, V54.
 
@@ -1262,8 +1273,8 @@ FROM twinbox_pause AS p;
 -- outbox_schedule(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload bytea, attributes jsonb DEFAULT '{}'::jsonb, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
---   Emits an event at due_at, if the caller's transaction commits, and returns its id. Of several calls with the same
---   event_key, the first counts.
+--   Schedules an event to be emitted at due_at, and returns its id. Takes effect only if the caller's transaction commits.
+--   If the same event_key is scheduled again, the first event is kept.
 -- outbox_schedule(topic text, payload bytea, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload json, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
@@ -1287,9 +1298,9 @@ FROM twinbox_pause AS p;
 --   Defined in V47, V48, V49, V54.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
---   Returns the attribute outbox_doubt if a scheduled event may have been emitted between a backup and its restore, and
---   otherwise {}. An event that was scheduled again while the database was on hold also gets the attribute, because its
---   original due_at may have been earlier.
+--   Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a
+--   database restore. Otherwise returns an empty object. Every event scheduled between the backup and the end of the restore
+--   gets the attribute, because it may be a repeat of an event that the restore erased.
 --   Defined in V47.
 
 -- outbox_was_due_in_lost_time(scheduled_at timestamptz, due_at timestamptz, attributes jsonb) RETURNS boolean
@@ -1309,13 +1320,12 @@ FROM twinbox_pause AS p;
 --   Defined in V3.
 
 -- produce_changed_again() RETURNS trigger
---   A trigger that keeps a changed row from switching between accepted and reported while its event key alternates between
---   payloads.
+--   A trigger that alerts operators again when the source row of an emitted event changes another time.
 --   Defined in V33.
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
---   Counts the changed rows that nobody has accepted, and names the newest.
---   Defined in V33, V54, V56.
+--   Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.
+--   Defined in V33, V54, V55.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is
@@ -1336,8 +1346,8 @@ FROM twinbox_pause AS p;
 --   Defined in V47.
 
 -- produce_recall_names(its_topic text, its_source text, query_hash text) RETURNS void
---   Records the names that existing watermarks show to be in use, before twinbox_use_names checks for renames. A topic keeps
---   a source that it has read before, and the query is recorded for every topic that has read the source.
+--   Copies the topic and source names of earlier runs into twinbox_name, so that a rename can be detected. The watermarks do
+--   not record a query, so assume that every topic with this source has run the given query.
 --   Defined in V27.
 
 -- produce_record_preview(its_id uuid, its_topic text, its_source text, max_bytes bigint, bytes bigint) RETURNS void
@@ -1350,7 +1360,7 @@ FROM twinbox_pause AS p;
 
 -- produce_refuse_copies(its_topic text, its_source text, event_keys text[]) RETURNS boolean
 --   Fails if one of the event keys was emitted under an earlier name of the topic or the source, and otherwise returns NULL.
---   Defined in V40, V56.
+--   Defined in V40, V55.
 
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted
@@ -1358,8 +1368,8 @@ FROM twinbox_pause AS p;
 --   Defined in V4.
 
 -- produce_similar_topics(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(name text, has_known_tables boolean)
---   Returns the topics that may be earlier names of this topic: those that have used its query or source, unless they are
---   known to read other tables. If there are none, records that the topic may use the query. Call this function before
+--   Returns possible former names of a topic, to detect a rename. These are topics with the same query or source name that
+--   may read the same BigQuery tables. If there are none, registers the query for this topic. Call this function before
 --   twinbox_use_names.
 --   Defined in V39.
 
@@ -1368,8 +1378,8 @@ FROM twinbox_pause AS p;
 --   Defined in V47.
 
 -- produce_try_names(its_topic text, its_source text, query_hash text, its_tables text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
---   Returns the renamed settings that would keep produce from starting. The command preview uses this function, so it rolls
---   back what the check records.
+--   Runs the check for renamed topics and sources without saving anything, and returns the renamed settings. The command
+--   `preview` uses it to predict whether `produce` would refuse to start.
 --   Defined in V49.
 
 -- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
@@ -1382,23 +1392,24 @@ FROM twinbox_pause AS p;
 --   Defined in V1, V5, V12, V25, V41, V54.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
---   Defined in V22, V56.
+--   Defined in V22, V55.
 
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
---   Marks the open differences of a pair of totals as accepted by an operator. No amount is corrected.
+--   Records that an operator accepts the differences that `reconcile` found between source and ledger totals. No amount is
+--   corrected.
 --   Defined in V40.
 
 -- reconcile_arrival(its_consumer text, key_parts text, event uuid) RETURNS timestamptz
---   Returns when a consumer that sets twinbox.consume.key applied or last attempted an event. Returns NULL if the event has
---   not arrived, and -infinity if its message key is unknown.
+--   Returns the time at which a consumer with a custom message key (twinbox.consume.key) applied or last attempted an event.
+--   Returns NULL if the event has not arrived, and -infinity if its message key cannot be computed.
 --   Defined in V40.
 
 -- reconcile_describe(amounts jsonb) RETURNS text
---   Formats the first five totals or example differences of a row of reconcile_result as one line.
+--   Formats a JSON array of compared amounts from the table reconcile_result as one line, showing at most five.
 --   Defined in V33, V40.
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
---   Records which pairs of totals queries a consumer has, and whether they are compared every night.
+--   Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night.
 --   Defined in V33.
 
 -- reconcile_first_keys(its_consumer text) RETURNS text[]
@@ -1418,18 +1429,19 @@ FROM twinbox_pause AS p;
 --   Defined in V32, V40.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
---   Returns the state of each pair of totals queries. The column "verdict" is the id of the newest open difference, or else
---   of the last balanced result. unconfirmed_since is NULL unless a nightly run is expected.
+--   Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is
+--   the id of the newest result with an unresolved difference. If there is none, it is the id of the newest result whose
+--   totals matched.
 --   Defined in V33, V40.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
---   Returns the events that a consumer has yet to apply, as far as this database knows: due, unpublished, in Pub/Sub or
---   stored. An event is stuck if it, or another event of its ordering key, is dead or has failed three times.
+--   Returns the events that a consumer has not applied yet. "stuck" is true if an event has failed three times or is no
+--   longer retried. All other events with its ordering key are then stuck too.
 --   Defined in V32, V47.
 
 -- twinbox_accept_name(its_setting text, its_user text, its_value text, reason text) RETURNS bigint
 --   Accepts a rename, by recording another allowed value for a setting such as topic.name or twinbox.consumer.
---   Defined in V18, V27, V49, V56.
+--   Defined in V18, V27, V49, V55.
 
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
@@ -1439,14 +1451,16 @@ FROM twinbox_pause AS p;
 --   Defined in V20, V36, V50.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
---   Records a restore, puts in doubt the events that may have been published since the backup, and returns the time until
---   which events are in doubt. The parameter "stopped" is set if only an inbox was restored, and is the time when that inbox
---   was last used.
+--   Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute
+--   outbox_doubt). Returns the end of the period whose data was lost, which is "stopped" or, if that is NULL, the current
+--   time. Pass "stopped", the time at which the old database was last used, only if the inbox was restored without the
+--   outbox.
 --   Defined in V41, V43, V47.
 
 -- twinbox_check_database(its_instance text, its_process uuid, finding text) RETURNS boolean
---   Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. finding is
---   what a reconnected process has noticed ("lost work", "lost heartbeat" or "lost nothing"), or "operator" to force a hold.
+--   Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. The parameter
+--   "finding" says which of the caller's recent writes are missing ('lost work', 'lost heartbeat' or 'lost nothing'). Pass
+--   'operator' to force a hold.
 --   Defined in V41.
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
@@ -1454,68 +1468,69 @@ FROM twinbox_pause AS p;
 --   Defined in V28.
 
 -- twinbox_consumers(topic text, own text, own_key_parts text) RETURNS TABLE(consumer text, key_parts text)
---   Returns the caller's own consumer, and all consumers whose consume or maintain has run for the topic in this database.
---   key_parts is each consumer's twinbox.consume.key, or NULL if none or several are recorded.
+--   Lists a topic's known consumers, plus the one given in the parameter "own". The column key_parts is each consumer's
+--   setting twinbox.consume.key, or NULL if that is unknown.
 --   Defined in V20.
 
 -- twinbox_copies(its_consumer text, new_topic text) RETURNS SETOF uuid
---   Returns the events that a consumer would apply a second time after a topic is renamed: events from BigQuery in the new
---   topic that have the same payload as an event in another of the consumer's topics.
+--   Returns the events that a consumer would apply twice if it switched to new_topic. These are BigQuery events whose
+--   payload also appears in a topic that the consumer has read before.
 --   Defined in V27.
 
 -- twinbox_end_hold(began timestamptz, its_consumer text, reason text) RETURNS bigint
---   Ends the hold that began at the given time, for one consumer or, if its_consumer is NULL, for the whole database. The
---   whole hold also ends once every consumer that has run since the backup is released.
+--   Ends the hold that stops work after a database restore, for one consumer or, if its_consumer is NULL, for the whole
+--   database. Releasing the last active consumer also releases the whole database. The parameter "began" must be the time
+--   when the hold began.
 --   Defined in V41.
 
 -- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
---   Calls twinbox_erase with the consumer's recorded twinbox.consume.key. Version 0.5.0 uses this overload.
+--   An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. The setting is read from the
+--   database instead.
 -- twinbox_erase(its_topic text, its_source text, its_consumer text, key_parts text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
 --   Their ids are kept, so that an erased message is never applied afterwards.
 --   Defined in V10, V15, V29.
 
 -- twinbox_erase_one(its_topic text, its_consumer text, key_parts text, events uuid[], copies jsonb, OUT result text, OUT erased text[]) RETURNS record
---   Erases the events and messages that one id names, for twinbox_erase. Returns a result for the operator, and the ids for
---   the audit trail.
+--   Does the work of twinbox_erase for a single id. Returns a summary for the operator, and the erased ids for the audit
+--   trail.
 --   Defined in V29.
 
 -- twinbox_erase_plan(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[]) RETURNS TABLE(given text, name text, events uuid[], copies jsonb)
---   Lists what twinbox_erase has to erase: the events that each id names, and each consumer's message keys and stored
---   messages for them.
+--   Returns the events, message keys and stored messages that twinbox_erase has to erase for the given ids.
 --   Defined in V29.
 
 -- twinbox_erase_result(its_consumer text, key_parts text, events uuid[], in_outbox boolean, received boolean, keys text[]) RETURNS text
 --   Returns the text that tells an operator what twinbox_erase has erased, and what may be left.
---   Defined in V29, V56.
+--   Defined in V29, V55.
 
 -- twinbox_error_kind(error text) RETURNS bigint
---   Hashes an error to find its group of failures. The hash covers the route's line, a call's status or host, and the text
---   without ids, numbers and times. Do not reword the phrases (see ErrorProtocolTest).
+--   Hashes an error message without its ids and times, so that similar failures fall into one group. The patterns must match
+--   the wording of Twinbox's errors (see ErrorProtocolTest).
 --   Defined in V20, V51, V54.
 
 -- twinbox_event_name(event uuid, stored bigint, OUT event_key text, OUT type text) RETURNS record
---   Returns the event key of an event or a stored message. Also returns its attribute "type", if the operation may show
---   attributes.
+--   Returns the event key and the attribute "type" of an event or a stored message. The type is NULL unless
+--   twinbox.shows_attributes is true.
 --   Defined in V54.
 
 -- twinbox_extend_doubt(until timestamptz, margin interval) RETURNS timestamptz
---   Extends the time range in which a restore puts events in doubt, so that it ends now plus a margin, and returns the new
---   end.
+--   After a restore, new events count as possible duplicates up to the time "until". Moves that time to now plus the margin,
+--   and returns it.
 --   Defined in V43.
 
 -- twinbox_has_run(side text, its_name text) RETURNS boolean
---   Returns whether a consumer (side "inbox") or a topic (side "outbox") has any rows in this database. The tables alone
---   prove nothing, because every database has them all.
+--   Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows,
+--   because every Twinbox database has both the inbox and the outbox tables, even if it uses only one side.
 --   Defined in V38, V47.
 
 -- twinbox_hold_pause(consumer text) RETURNS SETOF twinbox_pause_status
---   Returns the consumer's pause, and makes twinbox_resume wait until this transaction has ended.
+--   Returns the consumer's pause status, and prevents anyone from resuming the consumer until this transaction ends.
 --   Defined in V36.
 
 -- twinbox_is_held(its_consumer text) RETURNS boolean
---   Returns whether the database is on hold for a consumer, or is about to be because a dump was restored since the last
---   check.
+--   Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has
+--   noticed yet.
 --   Defined in V41.
 
 -- twinbox_lock_with_retries(lock_statement text) RETURNS void
@@ -1538,18 +1553,18 @@ FROM twinbox_pause AS p;
 --   Defined in V20, V38, V42.
 
 -- twinbox_read_as_event(topic text, its_source text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   Interprets each of an operator's ids as an event id or an event key, for twinbox_readings.
+--   Finds the events that an operator's input may refer to. Each value is tried as an event id and as an event key.
 --   Defined in V28.
 
 -- twinbox_read_as_message(topic text, its_consumer text, key_parts text, ids text[], read_payloads boolean) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   Interprets each of an operator's ids as a message key or the id of a stored message, for twinbox_readings.
+--   Looks up each id that an operator has typed, both as a message key and as the id of a stored message.
 --   Defined in V28.
 
 -- twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
---   Returns what each of an operator's ids can mean: a stored message (stored:N), a message key (key:K) or an event
---   (event:K, or its id). An id is ambiguous if it names different things. One meaning can have several rows. If
---   its_consumer is NULL, only events are searched. With read_payloads, a scan of the topic also finds the events of message
---   keys.
+--   Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's
+--   id, a message key or an event key. One match can have several rows, so use is_ambiguous to tell whether an id has
+--   several meanings. If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are
+--   searched for message keys too.
 --   Defined in V28.
 
 -- twinbox_refuse(message text) RETURNS bigint
@@ -1559,12 +1574,12 @@ FROM twinbox_pause AS p;
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
 --   Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
---   Returns the repairs that are safe for a failure, given the flags of its call in transactional_inbox_call.
---   Defined in V20, V26, V38, V42, V51, V56.
+--   Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
+--   Defined in V20, V26, V38, V42, V51, V55.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
---   Returns the event or message that each of an operator's ids names, and fails if an id is ambiguous. See
---   twinbox_readings.
+--   Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or
+--   messages.
 --   Defined in V28.
 
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
@@ -1577,12 +1592,13 @@ FROM twinbox_pause AS p;
 --   Defined in V41.
 
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
---   Lists the ways to parse each of an operator's ids: as a whole, or as a prefix (stored:, key: or event:) and a value.
+--   Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also
+--   recognises a prefix that names the kind of id.
 --   Defined in V28.
 
 -- twinbox_split(ids text) RETURNS SETOF text
---   Splits a list at commas and line breaks. Only NULL gives no rows, so that a lone comma is not mistaken for a missing
---   filter, which selects everything.
+--   Splits a list of ids at commas and line breaks. If there are no ids, as in ",", it returns the text itself, because
+--   callers treat an empty result as "select everything".
 --   Defined in V20.
 
 -- twinbox_tables() RETURNS text
@@ -1598,8 +1614,8 @@ FROM twinbox_pause AS p;
 --   Defined in V54.
 
 -- twinbox_use_names(settings text[], users text[], names text[]) RETURNS TABLE(setting text, used_by text, value text, known text)
---   Detects renames: returns the settings of a process, such as topic.name, that differ from their recorded values. If none
---   differs, records the new settings.
+--   Detects a renamed topic, source or consumer. Returns the given names that differ from those in the database. If none
+--   differs, records the names.
 --   Defined in V18.
 
 -- twinbox_uuid(id text) RETURNS uuid

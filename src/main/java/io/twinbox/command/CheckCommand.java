@@ -128,7 +128,7 @@ final class CheckCommand implements Callable<Integer> {
         mistakes.add(FolderFailure.describe(folder, e, environment));
       }
       if (mistakes.isEmpty()) {
-        out.printf("%s: %s%n", folder, summary(remarks.warningCount() - earlierWarnings));
+        out.printf("%s: %s%n", folder, remarks.summarySince(earlierWarnings));
       }
       mistakes.forEach(out::println);
       passed &= mistakes.isEmpty();
@@ -138,12 +138,6 @@ final class CheckCommand implements Callable<Integer> {
       local.checkEnvironments(folders, remarks::warn, remarks::note);
     }
     return remarks.exitCode(passed);
-  }
-
-  private static String summary(int warnings) {
-    return warnings == 0
-        ? "no mistakes found"
-        : warnings + (warnings == 1 ? " warning" : " warnings");
   }
 
   private List<Finding> check(Path folder, TestDatabase tables, Consumer<Finding> warnings)

@@ -31,6 +31,12 @@ public final class Remarks {
     return warnings;
   }
 
+  /** Returns the last line for a folder that has no mistakes, but may have warnings. */
+  public String summarySince(int earlierWarnings) {
+    int count = warnings - earlierWarnings;
+    return count == 0 ? "no mistakes found" : count + (count == 1 ? " warning" : " warnings");
+  }
+
   public void aboutProject() {
     settings = null;
   }

@@ -7,13 +7,99 @@ COMMENT ON FUNCTION call_answer(bigint,text,text) IS
   'Stores the response that an operator has found at the external service, so that the stored message is applied without another call.';
 
 COMMENT ON FUNCTION call_answer_all(bigint[],text,text) IS
-  'Gives the calls of several stored messages the same response, replacing any stored one, and retries the messages. Only calls with repeat-call=0s qualify, because other calls, such as payments, each need their own response.';
+  'Stores one response for the calls of several stored messages, replacing any they had, and retries the messages. This is allowed only for calls that Twinbox never repeats (repeat-call=0s), such as sending a mail. Other calls, such as payments, each need their own response.';
 
 COMMENT ON FUNCTION call_begin(text,text,text,boolean,text,boolean,interval) IS
-  'Records the start of an attempt to make a message''s call, and returns what is known about earlier attempts. Returns no row if the message is applied or discarded, duplicates a stored message that will be retried, or is held back by its ordering key.';
+  'Records the start of an attempt to make a message''s call, and returns what is known about earlier attempts. Returns no row if no call is due, because the message is already applied, discarded, stored for a retry, or waiting behind an earlier message.';
 
 COMMENT ON FUNCTION call_decide(text,bigint[],text,text[]) IS
-  'Makes a repair, named by change, to the calls of stored messages where call_rule allows it. Retries those messages and returns their number. responses has an entry for each id: the new response or, for "resend", a text that the stored response must contain.';
+  'Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which the view call_rule forbids the repair. "change" names the repair, such as ''answer'' or ''repeat''. "responses" has the response to store for each id. The repair ''resend'' uses it as a filter instead, on the text of the stored response.';
+
+CREATE OR REPLACE FUNCTION call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean)
+RETURNS bigint
+LANGUAGE sql
+SET search_path FROM CURRENT
+SET enable_seqscan TO off
+SET jit TO off
+SECURITY DEFINER
+AS $$
+  -- A consumer that had done no work before the backup may have run `inbox-history` afterwards, which waives calls.
+  -- The restore has erased those waivers, so all calls of such a consumer are marked as unclear.
+  WITH new_consumer AS MATERIALIZED (
+    SELECT
+    FROM twinbox_restore
+    WHERE doubt_until = inbox_doubt_until(its_consumer)
+      AND NOT inbox_has_applied(its_consumer, CASE WHEN anew THEN 'infinity' ELSE doubt_until END)
+      AND NOT EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND anew AND attempts > 0)
+  ),
+  candidate AS (
+    SELECT stored.id, key, since, recorded.route_version, recorded.files_version,
+           call.consumer IS NOT NULL AS has_call,
+           call.doubt IS NULL OR anew AND call.doubt = 'settled' AS can_be_marked,
+           -- Version 0.3.0 stores the response among the message's attributes.
+           call.answer IS NOT NULL OR strpos(CAST(stored.attributes AS text), '"CamelTwinboxAnswer"') <> 0 AS has_response,
+           EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS is_in_inbox,
+           stored.due_at IS NOT DISTINCT FROM 'infinity' AS is_dead_letter,
+           stored.attempts + stored.failures <> 0 AS was_attempted,
+           inbox_has_random_id(stored.attributes) AND inbox_time(stored.attributes, 'outbox_doubt') IS NOT NULL AS may_have_had_another_id,
+           EXISTS (TABLE new_consumer) OR stored.published_at < recorded.began_at AS may_have_been_waived,
+           least(since, call.called_at) <= now() - its_repeat_call AS key_may_have_expired,
+           -- Repeating a call is unsafe if its route or settings have changed since. The repeat could use another idempotency key or
+           -- another account, so the service would not recognise it.
+           least(since, call.called_at) <= greatest(recorded.call_changed_at, recorded.settings_changed_at) AS call_has_changed
+    FROM unnest(keys) AS key
+    CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_dead_letter WHERE consumer = its_consumer AND dead_letter_key = 'key:' || key OFFSET 0) AS stored
+    LEFT JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = its_consumer AND idempotency_key = key OFFSET 0) AS call ON true
+    LEFT JOIN transactional_inbox_consumer AS recorded ON recorded.consumer = its_consumer
+    -- Find the earliest time at which the external service may have been called. It is NULL if no restore affects this message.
+    CROSS JOIN LATERAL (SELECT coalesce(inbox_doubt_since(its_consumer, stored.attributes, known_at), CASE WHEN anew THEN known_at END)
+                        FROM coalesce(stored.published_at, stored.last_dead_at) AS known_at OFFSET 0) AS doubt (since)
+  ),
+  in_doubt AS MATERIALIZED (
+    SELECT id, key, since, route_version, files_version,
+           CASE
+             WHEN may_have_had_another_id OR may_have_been_waived THEN 'unclear'
+             -- Mark the call as 'old', which means unsafe to repeat. This includes every dead letter, because an operator may have repeated its
+             -- call with a new idempotency key, and the restore has erased that key.
+             WHEN is_dead_letter OR key_may_have_expired OR call_has_changed THEN 'old'
+             ELSE 'recent'
+           END AS doubt
+    FROM candidate
+    WHERE since IS NOT NULL
+      AND can_be_marked
+      AND NOT is_in_inbox
+      AND NOT has_response
+      -- Skip dead letters that were never attempted. If an operator replays one, Twinbox checks then whether its call may have been made.
+      AND (NOT is_dead_letter OR was_attempted OR has_call)
+  ),
+  marked_calls AS (
+    INSERT INTO transactional_inbox_call AS call (consumer, idempotency_key, called_at, doubt, at_most_once, route_version, files_version)
+    SELECT its_consumer, key, since, doubt, its_repeat_call = '0', route_version, files_version
+    FROM in_doubt
+    ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey
+    DO UPDATE SET doubt = excluded.doubt,
+                  called_at = least(call.called_at, excluded.called_at),
+                  open_calls = call.open_calls + 1,
+                  -- Clear the recorded settings of a call that the backup shows as not made. It may have been made later, with different settings.
+                  settings_version = CASE WHEN call.open_calls > 0 THEN call.settings_version END,
+                  -- After a restore, clear the list of running attempts. It comes from the backup, so those attempts have long ended.
+                  running = CASE WHEN anew THEN '{}' ELSE call.running END,
+                  at_most_once = call.at_most_once OR excluded.at_most_once
+  ),
+  dead_letters AS (
+    UPDATE transactional_inbox_dead_letter AS stored
+    SET due_at = 'infinity',
+        replay = false,
+        last_dead_at = now(),
+        reason = call_doubt_reason(in_doubt.doubt) || CASE WHEN stored.attempts + stored.failures > 0 THEN '. Before that: ' || stored.reason ELSE '' END
+    FROM in_doubt
+    WHERE stored.id = in_doubt.id
+  )
+  SELECT count(*) FROM in_doubt
+$$;
+
+COMMENT ON FUNCTION call_doubt(text,text[],interval,boolean) IS
+  'Turns the given stored messages into dead letters if their external calls may have been made before a restore. Marks those calls as in doubt, and returns the number of messages. If "anew" is true, as in the command `restore`, it also covers old messages, and ignores what operators decided after earlier restores.';
 
 CREATE OR REPLACE FUNCTION call_doubt_advice(its_consumer text)
 RETURNS text
@@ -25,8 +111,8 @@ AS $$
                 outbox_doubt(date_trunc('hour', least(min(start), min(created_at)) - interval '5 minutes')) ->> 'outbox_doubt')
          || coalesce(' ' || call_settings_advice(its_consumer), '')
   FROM call_doubt_start(its_consumer) AS start
-  -- Start the export ten applied messages before the first call in doubt. A known call in the export proves that the export reaches back far
-  -- enough, and not every message makes a call.
+  -- Ask for an export that starts ten applied messages earlier than needed. It then probably contains an older call, which proves that the export
+  -- reaches back far enough.
   LEFT JOIN LATERAL (SELECT created_at FROM transactional_inbox WHERE consumer = its_consumer AND created_at < start
                      ORDER BY created_at DESC LIMIT 10) AS earlier ON true
 $$;
@@ -38,79 +124,79 @@ COMMENT ON FUNCTION call_doubt_reason(text) IS
   'Returns the error to store with a message whose call is in doubt, or NULL for any other call. Do not reword these errors, because replays select messages by them (see ErrorProtocolTest).';
 
 COMMENT ON FUNCTION call_doubt_start(text) IS
-  'Returns the earliest time at which any of a consumer''s calls in doubt may have been made, allowing for messages that have yet to arrive.';
+  'A restore erases the records of recent external calls. Returns the earliest time at which the consumer may have made such a call, even if its message has not been redelivered yet.';
 
 COMMENT ON FUNCTION call_files_changed(text,text,text) IS
-  'Returns whether a call''s templates, further routes or jars have changed since an earlier attempt with an unknown outcome. If there is no such attempt, records their hash. Call this function after call_begin, in the same transaction.';
+  'Returns whether a call''s templates, helper routes or jars have changed since an earlier attempt that may have succeeded. Without such an attempt, saves their hash for the next comparison. Must run after call_begin, in the same transaction.';
 
 COMMENT ON FUNCTION call_forget_lookups() IS
   'A trigger that deletes a call''s stored lookup results once the call is known not to have been made, so that the next attempt reads current data.';
 
 COMMENT ON FUNCTION call_is_in_flight(timestamp with time zone[],timestamp with time zone,timestamp with time zone) IS
-  'Returns whether a process may be making a call right now. An attempt that has not ended counts for ten minutes.';
+  'Returns whether a call to an external service may be in progress. An unfinished attempt is assumed to be over after ten minutes.';
 
 COMMENT ON FUNCTION call_prevent(text,text) IS
   'Keeps a message''s call from beginning until the transaction ends, so that the message can be discarded or erased. Returns false if the call is already in flight.';
 
 COMMENT ON FUNCTION call_repeat(bigint[],boolean,text) IS
-  'Repeats the refused calls of stored messages with a new idempotency key. With never_made, repeats calls with an unknown outcome instead. Skips a call if one of its requests has succeeded.';
+  'Retries calls that the external service has refused, with a new idempotency key. With never_made, it instead retries calls that an operator has confirmed never took effect. Calls that have partly succeeded are skipped.';
 
 COMMENT ON FUNCTION call_settings_advice(text) IS
-  'Returns the advice to export the calls of both the old and the new account, if the consumer''s settings have changed since its first call in doubt. Returns NULL if they have not.';
+  'Returns a warning for an operator who exports calls from the external service after a restore. It says that the consumer may have switched accounts, so the export must cover both. Returns NULL if the consumer''s settings have not changed since its earliest call in doubt.';
 
 COMMENT ON FUNCTION call_settings_changed(text,text,text,boolean) IS
-  'Returns whether an earlier attempt with an unknown outcome may have used other settings, and if not, records the current settings. Call this function after call_begin, in the same transaction. is_repeatable means that nothing else forbids repeating the call.';
+  'Returns whether a call''s settings, such as its URL, may have changed since an earlier attempt that may have succeeded. Also records the result. Pass is_repeatable as false if something else already blocks the retry. Must run after call_begin, in the same transaction.';
 
 COMMENT ON FUNCTION call_settle(bigint[],boolean,text) IS
-  'Settles calls in doubt as not made, and retries their messages. Each call is then made with its old idempotency key, unless waive is true or the call was already waived.';
+  'Retries messages after a restore, once an operator has confirmed that their external calls were never made. The calls keep their idempotency keys. If "waive" is true, now or in an earlier repair, the messages are applied without making the calls.';
 
 COMMENT ON FUNCTION call_start_over(bigint[],text) IS
-  'Repeats calls with an unknown outcome from their first request, with a new idempotency key, even if some requests have succeeded.';
+  'Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that have succeeded.';
 
 COMMENT ON FUNCTION call_state(transactional_inbox_dead_letter,transactional_inbox_call) IS
-  'Returns the state of a stored message''s call, as listed in the view call_rule. The view inbox_message shows only the part before the first comma.';
+  'Returns the state of a stored message''s call to an external service, such as ''in flight''. The view call_rule lists all states.';
 
 COMMENT ON FUNCTION inbox_assign_key(bigint,text,text) IS
-  'Assigns a message key to a dead letter that arrived without one, so that it can be replayed. A second call corrects the key. Does nothing if the key is already in the inbox.';
+  'Sets the message key of a dead letter that arrived without one, so that it can be replayed. Run it again to correct a mistyped key. Does nothing if the key is already in the inbox.';
 
 COMMENT ON FUNCTION inbox_discard(bigint[],text) IS
   'Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key. Skips a message whose call is in flight.';
 
 COMMENT ON FUNCTION inbox_doubt_copies(text,text[],boolean) IS
-  'Makes dead letters of stored messages that could be applied twice, because a restored outbox may emit their event again under another id. are_fresh means that the messages came from Pub/Sub, rather than being copied from an outbox.';
+  'After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again with new ids, and would then be applied twice. Pass are_fresh as true for messages just received from Pub/Sub, and false when a restore checks all stored messages.';
 
 COMMENT ON FUNCTION inbox_doubt_ends(timestamp with time zone,json) IS
-  'Returns when the doubt ends in a chain of events after a restore. A message that falls due later no longer puts its follow-up events in doubt.';
+  'Returns the cutoff for treating follow-up events as possible duplicates after a restore. A message that is due later does not pass its "in doubt" mark on to them. Without a cutoff, a chain of events such as monthly renewals would stay in doubt forever.';
 
 COMMENT ON FUNCTION inbox_doubt_since(text,json,timestamp with time zone) IS
-  'Returns the earliest time at which a message in doubt may have been handled, or NULL if it is not in doubt. A message is in doubt if its event was emitted before the end of a restore, or has the attribute outbox_doubt.';
+  'Returns the earliest time at which a message may have been handled before a database restore, or NULL if no restore affects the message.';
 
 COMMENT ON FUNCTION inbox_doubt_until(text) IS
-  'Returns the time before which a consumer''s events are in doubt, or NULL if there was no restore or the consumer first started long after it.';
+  'Returns when the latest database restore ended. Events from before then may be duplicates, because the restore may have erased their inbox rows. Returns NULL if there was no restore, or if the consumer is too new to have received such events.';
 
 COMMENT ON FUNCTION inbox_erase_discarded(text,interval) IS
   'Erases a batch of discarded messages whose retention period is over.';
 
 COMMENT ON FUNCTION inbox_erase_message(text,text) IS
-  'Erases one consumer''s copy of a message for twinbox_erase, and keeps later deliveries from being applied.';
+  'Erases one consumer''s copy of a message, and prevents it from being applied if Pub/Sub delivers it again.';
 
 COMMENT ON FUNCTION inbox_event_id(json) IS
   'Returns the event id in a stored message''s attribute outbox_id, or NULL if there is none.';
 
 COMMENT ON FUNCTION inbox_find(text,text,text,text) IS
-  'Calls inbox_find with the consumer''s recorded twinbox.consume.key. Version 0.5.0 uses this overload.';
+  'An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. Reads that setting from the database.';
 
 COMMENT ON FUNCTION inbox_find(text,text,text,text,text) IS
-  'Finds a consumer''s stored messages for a list of ids and groups of failures. A stored message''s own id also finds a message of another consumer. The column "name" has the id that was found, or the list entry if nothing was found.';
+  'Finds a consumer''s stored messages from a comma-separated list of ids, which may include ids of groups of failures. A numeric row id also finds another consumer''s message. Entries without a match are returned with a NULL id.';
 
 COMMENT ON FUNCTION inbox_has_applied(text,timestamp with time zone) IS
-  'Returns whether a consumer had applied any message before the given time. Discarded and erased messages do not count, although their keys are in the inbox: an erased message may never have arrived.';
+  'Returns whether a consumer had applied any message before the given time. Ignores inbox entries for discarded or erased messages.';
 
 COMMENT ON FUNCTION inbox_has_random_id(json) IS
   'Returns whether a stored message''s event has no event_key, so that it gets another id if it is emitted again.';
 
 COMMENT ON FUNCTION inbox_is_postponed(timestamp with time zone) IS
-  'Returns whether a stored message is due later than any retry would be, Retry-After included.';
+  'Returns whether a stored message''s retry is scheduled further ahead than any backoff allows, which means that the clock was wrong.';
 
 COMMENT ON FUNCTION inbox_key_is_free(text,text) IS
   'Returns whether a message key is absent from the inbox, and reserves the key until the transaction ends. Waits for any transaction that is applying a message with the key.';
@@ -128,7 +214,7 @@ COMMENT ON FUNCTION inbox_messages_of(text,text,uuid[]) IS
   'Returns each event''s message key and stored message for one consumer, with NULL for whatever is unknown.';
 
 COMMENT ON FUNCTION inbox_next_attempt(integer) IS
-  'Returns when to retry a message after the given number of failures. The backoff has jitter, and grows fourfold each time up to 5 minutes, so 10 attempts take about 20 minutes.';
+  'Returns the time of a failed message''s next attempt. The delay is randomised, and grows fourfold with each failure, up to about 5 minutes.';
 
 CREATE OR REPLACE FUNCTION inbox_next_step(state text, call_state text, replay boolean, key text)
 RETURNS text
@@ -153,7 +239,7 @@ COMMENT ON FUNCTION inbox_next_step(text,text,boolean,text) IS
   'Returns a text that tells an operator what happens next to a stored message, or how to repair it.';
 
 COMMENT ON FUNCTION inbox_pass_on_doubt() IS
-  'A trigger that passes a message''s doubt on to its follow-up events, unless the message fell due after inbox_doubt_ends. A message in doubt is always stored, and its row is deleted just before its handler runs. The trigger then sets twinbox.doubt for pubsub_outbox_enqueue.';
+  'A trigger that marks the events that a handler emits as possible duplicates, if the handler may already have emitted them before a restore. It fires when a stored message is deleted, just before its handler runs. pubsub_outbox_enqueue reads the mark from the variable twinbox.doubt.';
 
 COMMENT ON FUNCTION inbox_read_old_error() IS
   'A trigger that derives waited_at, final_error and partly_done from a stored error''s text, because pods of 0.6.0 and earlier do not set these columns. Do not reword the phrases (see ErrorProtocolTest).';
@@ -162,22 +248,22 @@ COMMENT ON FUNCTION inbox_remove_content(bigint[]) IS
   'Removes the payloads, attributes, ordering keys, responses and errors of stored messages, and returns the number of messages.';
 
 COMMENT ON FUNCTION inbox_replay_kind(text,boolean) IS
-  'Returns the kind of a replay, as call_rule names it. A replay whose filter quotes an error that a restore has stored is "replay:error", and may release messages in doubt. Do not reword the phrases (see ErrorProtocolTest).';
+  'Returns whether a replay selects its messages by an error that a restore has written, by id, or in another way. The view call_rule uses this to decide whether messages that the restore has blocked may be replayed. Do not reword the pattern''s phrases (see ErrorProtocolTest).';
 
 COMMENT ON FUNCTION inbox_restore(text,jsonb,text) IS
   'Saves events from the outbox as stored messages of a consumer, except those that the consumer has already applied or stored.';
 
 COMMENT ON FUNCTION inbox_restore_calls(text,timestamp with time zone,boolean,interval,text) IS
-  'Makes dead letters of all stored messages without a response, because their calls may have been made after the backup. Only earlier versions of Twinbox use this function instead of call_doubt.';
+  'Kept for earlier versions of Twinbox, which use it instead of call_doubt. After a restore, turns stored messages without a saved response into dead letters, because a retry could repeat their external calls.';
 
 COMMENT ON FUNCTION inbox_spell(text,text,text,text,text[]) IS
   'Adds the prefix "stored:" to each id of a stored message that could be mistaken for a message key or an event key.';
 
 COMMENT ON FUNCTION inbox_store_history(text,jsonb,text) IS
-  'Stores a topic''s past events for a consumer, and records for each whether its call is waived. An event without a message_id is not published yet, so it is not stored. Messages that came from Pub/Sub or have been attempted stay unchanged.';
+  'Gives a consumer a topic''s past events, as stored messages. Also records which events must be applied without calling the external service. Messages that the consumer has already received or tried to apply stay unchanged.';
 
 COMMENT ON FUNCTION inbox_take(text,integer,integer) IS
-  'Claims stored messages that are due or replayed, and returns them with the messages that they hold back (due_at is NULL). The attempt is counted in advance and holds no lock, so a message that crashes its process is retried a minute or two later, and finally becomes a dead letter.';
+  'Claims the stored messages that are due or marked for replay. Also returns the later messages with the same ordering keys. A claim holds no lock. It counts an attempt and postpones the message by a minute or two, so a message that keeps crashing its process eventually becomes a dead letter.';
 
 COMMENT ON FUNCTION inbox_time(json,text) IS
   'Returns the timestamp in a stored message''s attribute, or NULL if the attribute is missing. An invalid timestamp counts as 1970.';
@@ -186,10 +272,13 @@ COMMENT ON FUNCTION inbox_wake_next() IS
   'A trigger that makes the next message of an ordering key due when the previous message has been applied or discarded.';
 
 COMMENT ON FUNCTION outbox_add_doubt(jsonb,timestamp with time zone) IS
-  'Returns an event''s attributes, and adds outbox_doubt if the event was emitted between a backup and the end of its restore.';
+  'Marks an event as a possible duplicate (attribute outbox_doubt) if it was emitted after a backup was taken and before its restore ended.';
 
 COMMENT ON FUNCTION outbox_attributes(jsonb) IS
   'Returns the attributes to publish, which leaves out those whose value is null.';
+
+COMMENT ON FUNCTION outbox_cancel(text,text,text) IS
+  'Cancels a scheduled event as part of the caller''s transaction. Returns true if the event is cancelled, now or earlier. For an unknown event key, it returns false, and does not prevent a later event with that key.';
 
 CREATE OR REPLACE FUNCTION outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea)
 RETURNS void
@@ -224,7 +313,7 @@ COMMENT ON FUNCTION outbox_discard(uuid[],text) IS
   'Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.';
 
 COMMENT ON FUNCTION outbox_doubt(timestamp with time zone) IS
-  'Builds the attribute outbox_doubt, which says that an event may already have been published at the given time or later. Returns {} for NULL.';
+  'Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which the original may have been published. Returns an empty object if that time is NULL.';
 
 COMMENT ON FUNCTION outbox_drop_scheduled(uuid[],text) IS
   'Deletes scheduled events, records them as discarded, and returns their ids. Waits for any dispatcher that is moving one into the outbox.';
@@ -236,19 +325,19 @@ COMMENT ON FUNCTION outbox_event_id(text,text,text) IS
   'Computes an event''s id from its topic, source and event key, so that the same event always gets the same id.';
 
 COMMENT ON FUNCTION outbox_events_of(text,text,text,text[],boolean) IS
-  'Finds the events that have the given message keys, for a consumer that sets twinbox.consume.key. Looks among the erased events and, if read_payloads is true, also scans the topic''s payloads.';
+  'Finds events by their custom message keys (twinbox.consume.key). That requires reading all of the topic''s payloads. If read_payloads is false, it finds only erased events, whose keys are stored.';
 
 COMMENT ON FUNCTION outbox_find(text,text,text) IS
-  'Finds the events for a list of ids, event keys and groups of failures. The column "name" has the id that was found, or the list entry if nothing was found.';
+  'Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is returned with a NULL id.';
 
 COMMENT ON FUNCTION outbox_id_of(text,text,text) IS
   'Returns an event''s id, given either the id or the event key. Returns NULL for an event key that the outbox does not know.';
 
 COMMENT ON FUNCTION outbox_is_postponed(timestamp with time zone) IS
-  'Returns whether an event is due later than any retry would be.';
+  'Returns whether an event''s next attempt is further ahead than the longest retry delay, which suggests that the clock was wrong.';
 
 COMMENT ON FUNCTION outbox_keys_from(text,text,boolean,bigint) IS
-  'Finds the events whose event keys start with a prefix, in one topic or, if topic is NULL, in all. With whole_word, no letter or digit may follow the prefix. If more than max_events and more than 1,000 events match, those with the lowest keys may be left out.';
+  'Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77 finds INV-77/reminder, but not INV-770. If more than max_events match, those whose keys sort first may be left out.';
 
 COMMENT ON FUNCTION outbox_message_key(text,uuid) IS
   'Computes the message key that a consumer would give an event. Returns NULL if the event lacks the key, or its payload has been deleted.';
@@ -272,13 +361,16 @@ COMMENT ON FUNCTION outbox_refusal(text,bytea,jsonb,text) IS
   'Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of cloud.google.com/pubsub/quotas.';
 
 COMMENT ON FUNCTION outbox_replay(uuid[],text) IS
-  'Makes dead events, and events that a wrong clock has postponed, due for publishing now.';
+  'Queues the given events for publishing now, if they are dead or a wrong system clock has put their due time in the future.';
 
 COMMENT ON FUNCTION outbox_report_reuse(uuid,text,text,text,bytea,timestamp with time zone,boolean,boolean) IS
-  'Warns that the event key of a cancelled or emitted event was used for a new event. If the caller may only be retrying, or repeating work after a restore, warns only if the payload has changed.';
+  'Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a database restore are expected, and cause no warning.';
 
 COMMENT ON FUNCTION outbox_republish(uuid[],text) IS
-  'Publishes published or discarded events again, under the same id. Skips cancelled events, and events whose payload has been deleted.';
+  'Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose payload was deleted.';
+
+COMMENT ON FUNCTION outbox_schedule(text,bytea,jsonb,text,text,text,timestamp with time zone) IS
+  'Schedules an event to be emitted at due_at, and returns its id. Takes effect only if the caller''s transaction commits. If the same event_key is scheduled again, the first event is kept.';
 
 COMMENT ON FUNCTION outbox_schedule(text,bytea,json,text,text,text,timestamp with time zone) IS
   'Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller''s permissions.';
@@ -314,7 +406,7 @@ COMMENT ON FUNCTION outbox_schedule(text,text,text,text,text,text,timestamp with
   'Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller''s permissions.';
 
 COMMENT ON FUNCTION outbox_scheduled_doubt(timestamp with time zone,timestamp with time zone) IS
-  'Returns the attribute outbox_doubt if a scheduled event may have been emitted between a backup and its restore, and otherwise {}. An event that was scheduled again while the database was on hold also gets the attribute, because its original due_at may have been earlier.';
+  'Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a database restore. Otherwise returns an empty object. Every event scheduled between the backup and the end of the restore gets the attribute, because it may be a repeat of an event that the restore erased.';
 
 COMMENT ON FUNCTION outbox_was_due_in_lost_time(timestamp with time zone,timestamp with time zone,jsonb) IS
   'Returns whether a scheduled event may have fallen due between a backup and its restore.';
@@ -342,7 +434,7 @@ COMMENT ON FUNCTION produce_billed_today(text,text) IS
   'Returns how many bytes BigQuery may have billed for the runs of a source since midnight UTC.';
 
 COMMENT ON FUNCTION produce_changed_again() IS
-  'A trigger that keeps a changed row from switching between accepted and reported while its event key alternates between payloads.';
+  'A trigger that alerts operators again when the source row of an emitted event changes another time.';
 
 CREATE OR REPLACE FUNCTION produce_changed_summary()
 RETURNS TABLE (topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
@@ -362,6 +454,9 @@ AS $$
   GROUP BY topic_name, source
 $$;
 
+COMMENT ON FUNCTION produce_changed_summary() IS
+  'Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.';
+
 COMMENT ON FUNCTION produce_check_rows(text,text,text[],bytea[],text[],text[],text[],timestamp with time zone[]) IS
   'Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is invalid, the reason.';
 
@@ -375,7 +470,7 @@ COMMENT ON FUNCTION produce_known(uuid) IS
   'Returns the hash of the payload with which an event was first emitted, or NULL for a new event.';
 
 COMMENT ON FUNCTION produce_recall_names(text,text,text) IS
-  'Records the names that existing watermarks show to be in use, before twinbox_use_names checks for renames. A topic keeps a source that it has read before, and the query is recorded for every topic that has read the source.';
+  'Copies the topic and source names of earlier runs into twinbox_name, so that a rename can be detected. The watermarks do not record a query, so assume that every topic with this source has run the given query.';
 
 COMMENT ON FUNCTION produce_record_preview(uuid,text,text,bigint,bigint) IS
   'Records or updates the bytes that BigQuery has billed for a query of the command preview.';
@@ -394,7 +489,8 @@ AS $$
     FROM produce_watermark AS w
     WHERE (topic_name = its_topic OR topic_name IN (
              SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by) WHERE setting = 'query.sql' AND own.value = its_topic))
-      -- A topic or source that still has runs is not an earlier name, so ignore it: it may use the same event keys for other events.
+      -- Skip a topic and source that have run alongside the current ones. They are not former names, but belong to another query, whose event keys
+      -- may match by coincidence.
       AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
                         AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
   )
@@ -412,25 +508,25 @@ COMMENT ON FUNCTION produce_set_watermark(text,text,timestamp with time zone,tex
   'Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted again.';
 
 COMMENT ON FUNCTION produce_similar_topics(text,text,text,text[]) IS
-  'Returns the topics that may be earlier names of this topic: those that have used its query or source, unless they are known to read other tables. If there are none, records that the topic may use the query. Call this function before twinbox_use_names.';
+  'Returns possible former names of a topic, to detect a rename. These are topics with the same query or source name that may read the same BigQuery tables. If there are none, registers the query for this topic. Call this function before twinbox_use_names.';
 
 COMMENT ON FUNCTION produce_since(timestamp with time zone,timestamp with time zone,interval) IS
   'Returns the time from which a run reads: the watermark minus the lookback, but no earlier than the configured beginning.';
 
 COMMENT ON FUNCTION produce_try_names(text,text,text,text[]) IS
-  'Returns the renamed settings that would keep produce from starting. The command preview uses this function, so it rolls back what the check records.';
+  'Runs the check for renamed topics and sources without saving anything, and returns the renamed settings. The command `preview` uses it to predict whether `produce` would refuse to start.';
 
 COMMENT ON FUNCTION reconcile_accept(text,text,text) IS
-  'Marks the open differences of a pair of totals as accepted by an operator. No amount is corrected.';
+  'Records that an operator accepts the differences that `reconcile` found between source and ledger totals. No amount is corrected.';
 
 COMMENT ON FUNCTION reconcile_arrival(text,text,uuid) IS
-  'Returns when a consumer that sets twinbox.consume.key applied or last attempted an event. Returns NULL if the event has not arrived, and -infinity if its message key is unknown.';
+  'Returns the time at which a consumer with a custom message key (twinbox.consume.key) applied or last attempted an event. Returns NULL if the event has not arrived, and -infinity if its message key cannot be computed.';
 
 COMMENT ON FUNCTION reconcile_describe(jsonb) IS
-  'Formats the first five totals or example differences of a row of reconcile_result as one line.';
+  'Formats a JSON array of compared amounts from the table reconcile_result as one line, showing at most five.';
 
 COMMENT ON FUNCTION reconcile_expect(text,text[],boolean) IS
-  'Records which pairs of totals queries a consumer has, and whether they are compared every night.';
+  'Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night.';
 
 COMMENT ON FUNCTION reconcile_first_keys(text) IS
   'Returns the 1,000 oldest message keys in a consumer''s inbox.';
@@ -442,10 +538,10 @@ COMMENT ON FUNCTION reconcile_is_quiet() IS
   'Returns whether nothing in this database is paused, and no event is on its way to any of its consumers.';
 
 COMMENT ON FUNCTION reconcile_status() IS
-  'Returns the state of each pair of totals queries. The column "verdict" is the id of the newest open difference, or else of the last balanced result. unconfirmed_since is NULL unless a nightly run is expected.';
+  'Returns the state of each comparison of totals that `reconcile` makes, such as ''different'' or ''overdue''. "verdict" is the id of the newest result with an unresolved difference. If there is none, it is the id of the newest result whose totals matched.';
 
 COMMENT ON FUNCTION reconcile_unapplied(text,text,text) IS
-  'Returns the events that a consumer has yet to apply, as far as this database knows: due, unpublished, in Pub/Sub or stored. An event is stuck if it, or another event of its ordering key, is dead or has failed three times.';
+  'Returns the events that a consumer has not applied yet. "stuck" is true if an event has failed three times or is no longer retried. All other events with its ordering key are then stuck too.';
 
 CREATE OR REPLACE FUNCTION twinbox_accept_name(its_setting text, its_user text, its_value text, reason text)
 RETURNS bigint
@@ -478,7 +574,8 @@ BEGIN
                             '`overview --topic=%s` counts them. See docs/add-a-topic.md#rename-a-topic-that-has-unpublished-events.', old_name);
     END IF;
   ELSIF accepted IS NOT NULL AND its_setting = 'twinbox.consumer' THEN
-    -- A renamed consumer inherits its old topics that have unpublished events, so that renaming the topic at the same time is still refused.
+    -- Link topics that have unpublished events to the consumer's new name. The check for renamed topics above finds them by consumer name, so it
+    -- would otherwise miss a topic that is renamed together with its consumer.
     INSERT INTO twinbox_name
     SELECT setting, its_value, value
     FROM twinbox_name
@@ -498,34 +595,34 @@ COMMENT ON FUNCTION twinbox_audit_add(text,text,text[]) IS
   'Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.';
 
 COMMENT ON FUNCTION twinbox_begin_restore(timestamp with time zone,timestamp with time zone) IS
-  'Records a restore, puts in doubt the events that may have been published since the backup, and returns the time until which events are in doubt. The parameter "stopped" is set if only an inbox was restored, and is the time when that inbox was last used.';
+  'Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute outbox_doubt). Returns the end of the period whose data was lost, which is "stopped" or, if that is NULL, the current time. Pass "stopped", the time at which the old database was last used, only if the inbox was restored without the outbox.';
 
 COMMENT ON FUNCTION twinbox_check_database(text,uuid,text) IS
-  'Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. finding is what a reconnected process has noticed ("lost work", "lost heartbeat" or "lost nothing"), or "operator" to force a hold.';
+  'Puts the database on hold if it seems to have been restored or copied, and returns whether it is on hold. The parameter "finding" says which of the caller''s recent writes are missing (''lost work'', ''lost heartbeat'' or ''lost nothing''). Pass ''operator'' to force a hold.';
 
 COMMENT ON FUNCTION twinbox_choices(text,text,text,text,text,boolean) IS
   'Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.';
 
 COMMENT ON FUNCTION twinbox_consumers(text,text,text) IS
-  'Returns the caller''s own consumer, and all consumers whose consume or maintain has run for the topic in this database. key_parts is each consumer''s twinbox.consume.key, or NULL if none or several are recorded.';
+  'Lists a topic''s known consumers, plus the one given in the parameter "own". The column key_parts is each consumer''s setting twinbox.consume.key, or NULL if that is unknown.';
 
 COMMENT ON FUNCTION twinbox_copies(text,text) IS
-  'Returns the events that a consumer would apply a second time after a topic is renamed: events from BigQuery in the new topic that have the same payload as an event in another of the consumer''s topics.';
+  'Returns the events that a consumer would apply twice if it switched to new_topic. These are BigQuery events whose payload also appears in a topic that the consumer has read before.';
 
 COMMENT ON FUNCTION twinbox_end_hold(timestamp with time zone,text,text) IS
-  'Ends the hold that began at the given time, for one consumer or, if its_consumer is NULL, for the whole database. The whole hold also ends once every consumer that has run since the backup is released.';
+  'Ends the hold that stops work after a database restore, for one consumer or, if its_consumer is NULL, for the whole database. Releasing the last active consumer also releases the whole database. The parameter "began" must be the time when the hold began.';
 
 COMMENT ON FUNCTION twinbox_erase(text,text,text,text,text[],text) IS
   'Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table. Their ids are kept, so that an erased message is never applied afterwards.';
 
 COMMENT ON FUNCTION twinbox_erase(text,text,text[],text) IS
-  'Calls twinbox_erase with the consumer''s recorded twinbox.consume.key. Version 0.5.0 uses this overload.';
+  'An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. The setting is read from the database instead.';
 
 COMMENT ON FUNCTION twinbox_erase_one(text,text,text,uuid[],jsonb) IS
-  'Erases the events and messages that one id names, for twinbox_erase. Returns a result for the operator, and the ids for the audit trail.';
+  'Does the work of twinbox_erase for a single id. Returns a summary for the operator, and the erased ids for the audit trail.';
 
 COMMENT ON FUNCTION twinbox_erase_plan(text,text,text,text,text[]) IS
-  'Lists what twinbox_erase has to erase: the events that each id names, and each consumer''s message keys and stored messages for them.';
+  'Returns the events, message keys and stored messages that twinbox_erase has to erase for the given ids.';
 
 CREATE OR REPLACE FUNCTION twinbox_erase_result(its_consumer text, key_parts text, events uuid[], in_outbox boolean, received boolean, keys text[])
 RETURNS text
@@ -552,19 +649,22 @@ COMMENT ON FUNCTION twinbox_erase_result(text,text,uuid[],boolean,boolean,text[]
   'Returns the text that tells an operator what twinbox_erase has erased, and what may be left.';
 
 COMMENT ON FUNCTION twinbox_error_kind(text) IS
-  'Hashes an error to find its group of failures. The hash covers the route''s line, a call''s status or host, and the text without ids, numbers and times. Do not reword the phrases (see ErrorProtocolTest).';
+  'Hashes an error message without its ids and times, so that similar failures fall into one group. The patterns must match the wording of Twinbox''s errors (see ErrorProtocolTest).';
 
 COMMENT ON FUNCTION twinbox_event_name(uuid,bigint) IS
-  'Returns the event key of an event or a stored message. Also returns its attribute "type", if the operation may show attributes.';
+  'Returns the event key and the attribute "type" of an event or a stored message. The type is NULL unless twinbox.shows_attributes is true.';
 
 COMMENT ON FUNCTION twinbox_extend_doubt(timestamp with time zone,interval) IS
-  'Extends the time range in which a restore puts events in doubt, so that it ends now plus a margin, and returns the new end.';
+  'After a restore, new events count as possible duplicates up to the time "until". Moves that time to now plus the margin, and returns it.';
 
 COMMENT ON FUNCTION twinbox_has_run(text,text) IS
-  'Returns whether a consumer (side "inbox") or a topic (side "outbox") has any rows in this database. The tables alone prove nothing, because every database has them all.';
+  'Returns whether a consumer (side "inbox") or a topic (side "outbox") has run in this database. Looks for its rows, because every Twinbox database has both the inbox and the outbox tables, even if it uses only one side.';
+
+COMMENT ON FUNCTION twinbox_hold_pause(text) IS
+  'Returns the consumer''s pause status, and prevents anyone from resuming the consumer until this transaction ends.';
 
 COMMENT ON FUNCTION twinbox_is_held(text) IS
-  'Returns whether the database is on hold for a consumer, or is about to be because a dump was restored since the last check.';
+  'Returns whether a consumer must wait because the database was restored. Also detects a restored dump that no process has noticed yet.';
 
 COMMENT ON FUNCTION twinbox_lock_with_retries(text) IS
   'Takes locks for a migration in many short attempts, because a LOCK statement that waits blocks the queries of services behind it.';
@@ -576,13 +676,13 @@ COMMENT ON FUNCTION twinbox_progress(uuid,text,text,bigint) IS
   'Returns how far an event has progressed towards one consumer, with advice if it has failed. The event id, the message key and the id of the stored message may each be NULL.';
 
 COMMENT ON FUNCTION twinbox_read_as_event(text,text,text,text,text[]) IS
-  'Interprets each of an operator''s ids as an event id or an event key, for twinbox_readings.';
+  'Finds the events that an operator''s input may refer to. Each value is tried as an event id and as an event key.';
 
 COMMENT ON FUNCTION twinbox_read_as_message(text,text,text,text[],boolean) IS
-  'Interprets each of an operator''s ids as a message key or the id of a stored message, for twinbox_readings.';
+  'Looks up each id that an operator has typed, both as a message key and as the id of a stored message.';
 
 COMMENT ON FUNCTION twinbox_readings(text,text,text,text,text[],boolean) IS
-  'Returns what each of an operator''s ids can mean: a stored message (stored:N), a message key (key:K) or an event (event:K, or its id). An id is ambiguous if it names different things. One meaning can have several rows. If its_consumer is NULL, only events are searched. With read_payloads, a scan of the topic also finds the events of message keys.';
+  'Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message''s id, a message key or an event key. One match can have several rows, so use is_ambiguous to tell whether an id has several meanings. If its_consumer is NULL, only events are searched. With read_payloads, the topic''s payloads are searched for message keys too.';
 
 COMMENT ON FUNCTION twinbox_refuse(text) IS
   'Raises an error with the given message, which a plain SQL statement cannot do.';
@@ -617,19 +717,19 @@ COMMENT ON FUNCTION twinbox_repairs(text,text,text,boolean) IS
   'Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.';
 
 COMMENT ON FUNCTION twinbox_repairs(text,text,text,boolean,boolean,boolean) IS
-  'Returns the repairs that are safe for a failure, given the flags of its call in transactional_inbox_call.';
+  'Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.';
 
 COMMENT ON FUNCTION twinbox_resolve(text,text,text,text,text[],boolean) IS
-  'Returns the event or message that each of an operator''s ids names, and fails if an id is ambiguous. See twinbox_readings.';
+  'Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or messages.';
 
 COMMENT ON FUNCTION twinbox_server() IS
   'Returns the PostgreSQL server''s system identifier and WAL timeline. Each is NULL if a managed service denies access to it.';
 
 COMMENT ON FUNCTION twinbox_spellings(text[]) IS
-  'Lists the ways to parse each of an operator''s ids: as a whole, or as a prefix (stored:, key: or event:) and a value.';
+  'Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also recognises a prefix that names the kind of id.';
 
 COMMENT ON FUNCTION twinbox_split(text) IS
-  'Splits a list at commas and line breaks. Only NULL gives no rows, so that a lone comma is not mistaken for a missing filter, which selects everything.';
+  'Splits a list of ids at commas and line breaks. If there are no ids, as in ",", it returns the text itself, because callers treat an empty result as "select everything".';
 
 COMMENT ON FUNCTION twinbox_tables() IS
   'Returns the OIDs of the database and its inbox table. Restoring a dump changes them, which reveals the restore.';
@@ -641,7 +741,7 @@ COMMENT ON FUNCTION twinbox_topics() IS
   'Returns the topics that have events, a query or a consumer in this database.';
 
 COMMENT ON FUNCTION twinbox_use_names(text[],text[],text[]) IS
-  'Detects renames: returns the settings of a process, such as topic.name, that differ from their recorded values. If none differs, records the new settings.';
+  'Detects a renamed topic, source or consumer. Returns the given names that differ from those in the database. If none differs, records the names.';
 
 COMMENT ON FUNCTION twinbox_uuid(text) IS
   'Converts a text to a UUID, or returns NULL if the text is not a UUID.';
@@ -704,19 +804,19 @@ LEFT JOIN (VALUES
 ) AS advice (kind, repairs, advice, next_step) USING (kind);
 
 COMMENT ON VIEW call_rule IS
-  'Lists, for each state of a call, the repairs that call_decide allows, the advice for a group of failures, and the next step for one message. Allowing "replay" also allows replay:error, replay:id and replay:sql. A group with mixed states gets the advice of the row with the highest "caution".';
+  'Lists the allowed repairs and the advice for operators for each state of an external call. In the column "allows", "replay" also allows every variant of replay. For a group of calls in different states, operators see the advice with the highest "caution".';
 
 COMMENT ON VIEW inbox_call IS
-  'The stored messages that have a message key and are not discarded, each with the row of call_rule for the state of its call.';
+  'Lists the stored messages with the state of their external call, and the rule for that state from the view call_rule. Leaves out discarded messages and those without a message key.';
 
 COMMENT ON VIEW inbox_dead IS
   'The dead letters, such as messages that have failed too often or arrived without a key. The column "replay" is true if a replay is pending.';
 
 COMMENT ON VIEW reconcile_open IS
-  'The differences that reconcile has found, unless a later run has found their time range balanced, or an operator has accepted them.';
+  'The unresolved differences in totals that `reconcile` has found. A difference is resolved once an operator accepts it, or a later run finds none.';
 
 COMMENT ON VIEW twinbox_failure IS
-  'Events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id have the same kind of error, and the same repairs.';
+  'Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id failed in the same way, so an operator can repair them together.';
 
 COMMENT ON VIEW twinbox_hold IS
   'Has a row while the database is on hold. During a hold, consume and dispatch start no work, because they could repeat or skip events.';
