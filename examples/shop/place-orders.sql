@@ -1,4 +1,4 @@
--- Plays the shop: 200 orders of one to three lines. Every 10th is cancelled and refunded, every 7th gets 5.00 back, and 8 cards are declined.
+-- Simulates the shop: 200 orders of one to three lines. Every 10th is cancelled and refunded, every 7th gets 5.00 back, and 8 cards are declined.
 INSERT INTO stock (sku, on_hand)
 SELECT unnest(ARRAY['chair', 'desk', 'lamp', 'rug', 'shelf']), 1000;
 

@@ -229,7 +229,7 @@ items:
         argocd.argoproj.io/hook: Sync
         argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
     spec:
-      # The pauses between the tries add up to 16 minutes. New rights in Google Cloud can take 7 minutes or longer to arrive.
+      # The pauses between the tries add up to 16 minutes. New permissions in Google Cloud can take 7 minutes or longer to arrive.
       backoffLimit: 7
       ttlSecondsAfterFinished: 86400
       template:

@@ -1,4 +1,4 @@
--- The consumer's own table. Without a unique constraint, so that the tests could see a second charge.
+-- The consumer's own table. It has no unique constraint, so that tests can detect a second charge.
 CREATE TABLE IF NOT EXISTS charge (
   invoice_id text NOT NULL,
   total      numeric(38, 9) NOT NULL,

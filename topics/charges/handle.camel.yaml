@@ -1,6 +1,6 @@
 - route:
     id: charges-handle
-    description: Stores what the provider answered
+    description: Stores the provider's response
     from:
       id: charges-handle-call
       uri: direct
@@ -9,11 +9,11 @@
       steps:
         - unmarshal:
             id: charges-payload
-            description: The payload's fields
+            description: Parses the JSON payload
             json: {}
         - to:
             id: charges-store
-            description: One row per charge
+            description: Inserts one row per charge
             uri: sql
             parameters:
               query: file:{{twinbox.topic-dir}}/store-charge.sql

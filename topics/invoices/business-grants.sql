@@ -5,7 +5,7 @@ GRANT SELECT, INSERT, UPDATE ON customer_balance TO :"consumer";
 GRANT SELECT ON ledger_entry, customer_balance TO twinbox_maintain;
 GRANT UPDATE ON customer_balance TO twinbox_maintain;
 
--- The nightly reconcile, whose role is optional.
+-- Lets the nightly reconcile read the ledger, if its optional role exists.
 DO $$
 BEGIN
   IF to_regrole('twinbox_reconcile') IS NOT NULL THEN

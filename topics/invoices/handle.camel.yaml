@@ -2,7 +2,7 @@
     id: invoices-handle
     description: Posts an invoice event to the ledger and to the customer's balance
     note: >-
-      Runs inside the transaction that takes the message's key in the inbox: both statements take effect together, once, or not
+      Runs inside the transaction that takes the message's key in the inbox: both statements commit together, once, or not
       at all.
     from:
       id: invoices-handle-call
@@ -12,7 +12,7 @@
       steps:
         - unmarshal:
             id: invoices-payload
-            description: The payload's fields
+            description: Parses the JSON payload
             json: {}
         - validate:
             id: invoices-known-type
@@ -22,14 +22,14 @@
                 expression: ${body[event_type]} in 'issued,corrected,reminded,paid'
         - to:
             id: invoices-post-ledger
-            description: One ledger entry per event
+            description: Inserts one ledger entry per event
             uri: sql
             parameters:
               query: file:{{twinbox.topic-dir}}/post-ledger.sql
               noop: true
         - to:
             id: invoices-update-balance
-            description: What the customer owes now
+            description: Updates what the customer owes
             uri: sql
             parameters:
               query: file:{{twinbox.topic-dir}}/update-balance.sql

@@ -1,4 +1,4 @@
--- What the ledger must have for each customer. reconcile compares it with ledger.totals.postgres.sql (docs/reconcile.md).
+-- Returns what the ledger must have for each customer. reconcile compares it with ledger.totals.postgres.sql (docs/reconcile.md).
 SELECT customer_id, event_type, currency, SUM(total) AS total, COUNT(*) AS total_entries
 FROM billing.invoices
 WHERE updated_at >= @since

@@ -1,7 +1,7 @@
--- What the handler may do with these tables in production. `twinbox grant` runs it, or psql -v consumer=USER.
+-- Grants the handler's permissions in production. Run this file with `twinbox grant`, or with psql -v consumer=USER.
 GRANT INSERT ON invoice, ledger_entry TO :"consumer";
 
--- What reconcile reads to compare amounts: in maintain, and in the nightly job, whose role is optional.
+-- Lets `twinbox reconcile` read the amounts, in the maintain pod and in the nightly job. The job's role may not exist.
 GRANT SELECT ON invoice, ledger_entry TO twinbox_maintain;
 DO $$
 BEGIN

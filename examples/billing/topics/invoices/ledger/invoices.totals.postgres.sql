@@ -1,4 +1,4 @@
--- What each account has for each invoice.
+-- Adds up each account's entries for each invoice.
 SELECT invoice_id,
        sum(entry.amount) FILTER (WHERE account = 'receivable') AS total_receivable,
        sum(-entry.amount) FILTER (WHERE account = 'revenue') AS total_revenue

@@ -1,4 +1,4 @@
--- What each customer owed for each closed month just before @until, less what they owed just before @since.
+-- Returns what each customer owed for each closed month just before @until, less what they owed just before @since.
 WITH cutoff AS (
   SELECT TIMESTAMP_TRUNC(TIMESTAMP_SUB(moment, INTERVAL 1 MICROSECOND), DAY) AS midnight, sign
   FROM UNNEST([STRUCT(@until AS moment, 1 AS sign), (@since, -1)])

@@ -1,4 +1,4 @@
--- What each account has for the invoices that were issued from :since to just before :until.
+-- Adds up each account's entries for the invoices that were issued from :since to just before :until.
 SELECT customer_id, month, 'EUR' AS currency,
        sum(CASE account WHEN 'receivable' THEN entry.amount ELSE 0 END) AS total_receivable,
        sum(CASE account WHEN 'revenue' THEN -entry.amount ELSE 0 END) AS total_revenue

@@ -1,4 +1,4 @@
--- What the shop wants charged. reconcile compares it with charges.totals.postgres.sql (docs/reconcile.md).
+-- Returns what the shop wants to charge. reconcile compares it with charges.totals.postgres.sql (docs/reconcile.md).
 SELECT order_id, total, 1 AS total_orders
 FROM placed_order
 WHERE placed_at >= :since

@@ -14,7 +14,7 @@
                 steps:
                   - to: sql:file:{{twinbox.topic-dir}}/store-refund.sql?noop=true
               - simple: ${header.type} == 'order.cancelled'
-                description: A type that this consumer knows, and does not need. The shop requests the refund separately
+                description: This consumer deliberately ignores this type. The shop requests the refund separately
                 steps:
                   - stop: {}
             otherwise:

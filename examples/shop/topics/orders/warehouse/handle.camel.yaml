@@ -25,7 +25,7 @@
                   - setHeader: {name: sign, constant: "-1"}
                   - to: sql:file:{{twinbox.topic-dir}}/reserve.sql?noop=true
               - simple: ${header.type} == 'refund.requested'
-                description: A type that this consumer knows, and does not need
+                description: This consumer deliberately ignores this type
                 steps:
                   - stop: {}
             otherwise:
