@@ -99,7 +99,7 @@ class LoginInBrowserTest extends TwinboxTest {
     click("Routes");
     find(By.cssSelector("tbody input[type=checkbox]")).click();
     click("Stop");
-    see("vic@example.com may only look");
+    see("vic@example.com has read-only access");
     screenshot("login-viewer-stop");
     open(twinbox, "/twinbox");
   }
