@@ -82,6 +82,9 @@ nav:
       - backups.md
       - upgrade.md
   - Reference:
+      - commands.md
+      - settings.md
+      - sql.md
       - reference.md
       - payload-encoding.md
       - guarantees.md
@@ -90,7 +93,14 @@ nav:
   - Appendix:
       - Versions:
           - source/CHANGELOG.md
-          - upgrade-from-early-versions.md
+          - upgrade-from-0.8.md
+          - upgrade-from-0.7.md
+          - upgrade-from-0.6.md
+          - upgrade-from-0.5.md
+          - upgrade-from-0.4.md
+          - upgrade-from-0.3.md
+          - upgrade-from-0.2.md
+          - upgrade-from-0.1.md
       - For contributors:
           - source/CONTRIBUTING.md
           - architecture.md
