@@ -1,6 +1,6 @@
 -- Groups failing and dead messages and events by their error, largest group first. It covers the topic and all its consumers. To repair a
 -- whole group, pass its id to a repair as --ids. Messages that are in doubt after a restore are included, whatever their topic.
--- event_key and type are those of the group's first event.
+-- The columns event_key and type describe the group's first event.
 -- @limit=50  The maximum number of groups to show
 WITH consumer AS (
   SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)

@@ -46,7 +46,7 @@ final class AddCommand implements Callable<Integer> {
       names = "--project",
       paramLabel = "FOLDER",
       defaultValue = ".",
-      description = "The folder that contains topics (default: this folder)")
+      description = "The project's folder (default: this folder)")
   private Path project;
 
   @Override

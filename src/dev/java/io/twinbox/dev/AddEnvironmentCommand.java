@@ -48,7 +48,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
       names = "--project",
       paramLabel = "FOLDER",
       defaultValue = ".",
-      description = "The folder that contains topics (default: this folder)")
+      description = "The project's folder (default: this folder)")
   private Path project;
 
   private Environment first;

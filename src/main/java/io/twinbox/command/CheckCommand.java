@@ -62,7 +62,10 @@ final class CheckCommand implements Callable<Integer> {
       description = "Also check the SQL statements against the database at SPRING_DATASOURCE_URL")
   private boolean database;
 
-  @Option(names = "--fix", description = "Update the lists and the schedule in kustomization.yaml")
+  @Option(
+      names = "--fix",
+      description =
+          "Update the lists of deployed files and the query's schedule in kustomization.yaml")
   private boolean fix;
 
   /**

@@ -83,7 +83,7 @@ final class OperationCommand implements Callable<Integer> {
               .type(Side.class)
               .paramLabel("outbox|inbox")
               .description(
-                  "Which of the two databases to use, if TWINBOX_RECONCILE_INBOX_URL is set")
+                  "Which database to use, if the consumer has its own at TWINBOX_RECONCILE_INBOX_URL")
               .build());
     }
     if (isAwaitable()) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     name = "rehearse",
     description = {
       "Runs an edited handler on the most recent real events, and lists what it does differently from the current handler. Select the current handler with --consumer or TWINBOX_TOPIC_DIR.",
-      "Each effect is rolled back at once."
+      "The handlers' changes to the database are rolled back at once."
     },
     footer =
         "Exits with 0 if there is no difference, with 1 if there is one, and with 4 if no event could be compared.")

@@ -47,7 +47,7 @@ final class ServeCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "Leave out produce, dispatch, consume, maintain or reconcile, a folder such as topics/orders/mail, or a part of a folder, such as topics/orders:produce")
+          "What to leave out: a route set (produce, dispatch, consume or maintain), reconcile, a folder such as topics/orders/mail, or one route set of a folder, such as topics/orders:produce")
   private List<String> without = new ArrayList<>();
 
   @Option(
@@ -55,7 +55,7 @@ final class ServeCommand implements Callable<Integer> {
       paramLabel = "NUMBER",
       defaultValue = "45",
       description =
-          "The most database connections that this process opens (default: ${DEFAULT-VALUE})")
+          "The maximum number of database connections that this process opens (default: ${DEFAULT-VALUE})")
   private int connections;
 
   @Unmatched private List<String> others = new ArrayList<>();

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
     name = "test",
     description = {
       "Runs the tests (*.test.yaml) in and below a folder.",
-      "twinbox-dev.jar starts everything that the tests need. twinbox.jar needs a PostgreSQL database at SPRING_DATASOURCE_URL. Any database will do, and the tests leave nothing behind in it."
+      "The archive and twinbox-dev.jar start everything that the tests need. The image and twinbox.jar need a PostgreSQL database at SPRING_DATASOURCE_URL. Any database will do, and the tests leave nothing behind in it."
     },
     footer = "Exits with 1 if a test fails, or if there are no tests.")
 final class TestCommand implements Callable<Integer> {

@@ -12,7 +12,7 @@ public final class DevServer {
       paramLabel = "URL",
       defaultValue = "${env:TWINBOX_DEV_SERVER}",
       description =
-          "On your machine: create the throwaway database on this server, such as postgresql://postgres@localhost (default: TWINBOX_DEV_SERVER)")
+          "On your machine: create the temporary database on this PostgreSQL server, such as postgresql://postgres@localhost, instead of starting one (default: TWINBOX_DEV_SERVER)")
   private String url;
 
   public String url() {

@@ -96,7 +96,7 @@ public final class Help implements Runnable {
         twinbox COMMAND --help   shows a command's options, and an example
         twinbox --version        shows the version
 
-        Exit codes: 0 success, 1 failure or something needs repair, 2 invalid input,
+        Exit codes: 0 success, 1 failure or a check found a problem, 2 invalid input,
                     3 database unreachable, 4 not final or nothing compared
         """;
   }

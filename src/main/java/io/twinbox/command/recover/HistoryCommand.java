@@ -67,7 +67,7 @@ public final class HistoryCommand implements Callable<Integer> {
       names = "--calls-from",
       paramLabel = "TIME",
       description =
-          "The time at which the old system stopped. Calls are made only for events from this time on (default: make no calls for the history)")
+          "The time at which the system that this consumer replaces stopped making calls. Calls are made only for events from this time on (default: make no calls for the history)")
   private Instant callsFrom;
 
   @Option(
@@ -77,7 +77,7 @@ public final class HistoryCommand implements Callable<Integer> {
           "After a restore: the time at which you first ran this command. Only events that were published before then are applied without a call")
   private Instant waiveUntil;
 
-  @Option(names = "--incomplete", description = "Continue even if some events no longer exist")
+  @Option(names = "--incomplete", description = "Continue even if some past events no longer exist, so that the consumer will not get them")
   private boolean incomplete;
 
   public HistoryCommand(Environment environment, LocalRunSettings run) {

@@ -65,7 +65,7 @@ public final class InboxRestoreCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "TIME",
       description =
-          "Leave out events that were published before this time, for example before the subscription existed. The default is 7 days before the backup. If the subscription's retention is longer, it replaces the 7 days")
+          "Leave out events that were published before this time, for example before the subscription existed. By default, this is the backup's time minus the subscription's retention period, or minus 7 days if that is longer")
   private Instant from;
 
   @Option(
