@@ -2,7 +2,6 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.dev.TwinboxDev;
 import io.twinbox.operate.SqlFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,26 +29,10 @@ class ReferenceTest {
           "TWINBOX_URL",
           "TWINBOX_VERSION");
 
-  private static final String FIRST_COLUMN = "(?m)^\\| \\[?`([^`]+)`";
+  static final String FIRST_COLUMN = "(?m)^\\| \\[?`([^`]+)`";
 
   private final MockEnvironment noTopic =
       new MockEnvironment().withProperty("twinbox.topic-dir", "none");
-
-  @Test
-  void theReferenceManualListsEveryCommandAndNoUnknownOnes() throws IOException {
-    String commands = section("docs/reference.md", "Commands");
-    List<String> listed = new ArrayList<>(find(FIRST_COLUMN, commands));
-    listed.addAll(find("`([a-z][a-z-]+)`", section("docs/reference.md", "Operations")));
-    assertThat(listed)
-        .containsExactlyInAnyOrderElementsOf(
-            Commands.line(noTopic, settings -> {}, null).getSubcommands().keySet());
-
-    listed.addAll(find("`([a-z-]+)`", commands));
-    assertThat(listed)
-        .as("with those of twinbox-dev.jar")
-        .containsAll(
-            Commands.line(noTopic, settings -> {}, new TwinboxDev()).getSubcommands().keySet());
-  }
 
   @Test
   void theReferenceManualListsAllExistingMetricsAndNoOthers() throws IOException {
@@ -117,17 +100,17 @@ class ReferenceTest {
     return PropertiesLoaderUtils.loadProperties(new ClassPathResource("application.properties"));
   }
 
-  private static List<String> find(String regex, String text) {
+  static List<String> find(String regex, String text) {
     return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
   }
 
-  private static String section(String page, String heading) throws IOException {
+  static String section(String page, String heading) throws IOException {
     List<String> sections = find("(?s)\n## " + heading + "\n(.*?)(?=\n## |\\z)", read(page));
     assertThat(sections).as("%s in %s", heading, page).hasSize(1);
     return sections.get(0);
   }
 
-  private static String read(String file) throws IOException {
+  static String read(String file) throws IOException {
     return Files.readString(Path.of(file));
   }
 
