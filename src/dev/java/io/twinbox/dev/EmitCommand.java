@@ -45,11 +45,15 @@ final class EmitCommand implements Callable<Integer> {
       description = "An attribute of the event. Repeat the option to add more")
   private Map<String, String> attributes = new LinkedHashMap<>();
 
-  @Option(names = "--ordering-key", paramLabel = "KEY", description = "Events with the same ordering key stay in order")
+  @Option(
+      names = "--ordering-key",
+      paramLabel = "KEY",
+      description = "Events with the same ordering key stay in order")
   private String orderingKey;
 
   @Option(
-      names = "--event-key", paramLabel = "KEY",
+      names = "--event-key",
+      paramLabel = "KEY",
       description =
           "Identifies the event. If you emit the same event key twice, there is still only one event")
   private String eventKey;

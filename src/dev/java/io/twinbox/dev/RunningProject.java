@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
 final class RunningProject {
 
   @Option(
-      names = "--port", paramLabel = "PORT",
+      names = "--port",
+      paramLabel = "PORT",
       description = "The PostgreSQL port (default: the port of this project's local run)")
   private Integer givenPort;
 

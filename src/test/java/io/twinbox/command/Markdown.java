@@ -9,7 +9,8 @@ final class Markdown {
 
   private static final String OPTION = "--[a-z][\\w.-]*\\w";
   private static final String FILE_OR_SETTING = "[a-zA-Z*~][\\w/-]*(?:[._][a-zA-Z][\\w-]*)+";
-  private static final String COMMAND = "\\b(?:inbox|outbox|call)-[a-z-]+|(?<=the command |[Tt]he operation )[a-z-]+";
+  private static final String COMMAND =
+      "\\b(?:inbox|outbox|call)-[a-z-]+|(?<=the command |[Tt]he operation )[a-z-]+";
   private static final String FOLDER = "(?:topics|deploy)/[\\w/:]+";
   private static final String VALUE = "(?:=[\\w.-]*\\w)?";
   private static final String URL = "\\w+://\\S*\\w";
@@ -24,12 +25,16 @@ final class Markdown {
               BRACES,
               OPTION + VALUE,
               FILE_OR_SETTING + VALUE,
-COMMAND, FOLDER, "[*<]"));
+              COMMAND,
+              FOLDER,
+              "[*<]"));
 
   private Markdown() {}
 
   static String of(String text) {
-    return SPECIAL.matcher(text.replace("(docs/", "(see docs/")).replaceAll(match -> Matcher.quoteReplacement(format(match)));
+    return SPECIAL
+        .matcher(text.replace("(docs/", "(see docs/"))
+        .replaceAll(match -> Matcher.quoteReplacement(format(match)));
   }
 
   private static String format(MatchResult match) {

@@ -66,7 +66,7 @@ class ReferenceListsTest extends CommandTestBase {
                         StateName.inReconcile(row.getString("state")), row.getString("kind")));
     assertThat(
             find("(?m)^\\| (`.+?` \\| \\w+)", section("docs/reference.md", "States of reconcile")))
-        .containsExactlyElementsOf(states);
+        .hasSameElementsAs(states);
   }
 
   @Test

@@ -77,7 +77,10 @@ public final class HistoryCommand implements Callable<Integer> {
           "After a restore: the time at which you first ran this command. Only events that were published before then are applied without a call")
   private Instant waiveUntil;
 
-  @Option(names = "--incomplete", description = "Continue even if some past events no longer exist, so that the consumer will not get them")
+  @Option(
+      names = "--incomplete",
+      description =
+          "Continue even if some past events no longer exist, so that the consumer will not get them")
   private boolean incomplete;
 
   public HistoryCommand(Environment environment, LocalRunSettings run) {
