@@ -87,8 +87,8 @@ final class CheckCommand implements Callable<Integer> {
     }
     List<Path> folders = Folders.in(roots);
     List<Finding> ofProject = ProjectCheck.check(folders);
-    ProjectCheck.sharedNames(folders).forEach(remarks::warn);
-    RemovedFolders.check(roots, fix ? out::println : null, remarks::warn);
+    List<Object> projectWarnings = new ArrayList<>(ProjectCheck.sharedNames(folders));
+    RemovedFolders.check(roots, fix ? out::println : null, projectWarnings::add);
     boolean passed = true;
     for (Path folder : folders) {
       String settings = folder.resolve("topic.properties").toString();
@@ -131,12 +131,14 @@ final class CheckCommand implements Callable<Integer> {
         mistakes.add(FolderFailure.describe(folder, e, environment));
       }
       if (mistakes.isEmpty()) {
-        out.printf("%s: %s%n", folder, remarks.summarySince(earlierWarnings));
+        Object name = folder.toString().equals(".") ? "This folder" : folder;
+        out.printf("%s: %s%n", name, remarks.summarySince(earlierWarnings));
       }
       mistakes.forEach(out::println);
       passed &= mistakes.isEmpty();
     }
     remarks.aboutProject();
+    projectWarnings.forEach(remarks::warn);
     if (local != null) {
       local.checkEnvironments(folders, remarks::warn, remarks::note);
     }
