@@ -5,12 +5,12 @@ WITH event AS NOT MATERIALIZED (
   FROM followed
 ),
 counted AS (
-  SELECT state, sum(events) AS events, min(beginning) AS beginning, state = 'lost' AND min(done_at) < :republish_from AS is_unsafe,
+  SELECT state, sum(events) AS events, count(dead_letter) AS stored, min(beginning) AS beginning, state = 'lost' AND min(done_at) < :republish_from AS is_unsafe,
          min(watermark) AS first_watermark, max(watermark) AS last_watermark, min(done_at) AS first_done, max(done_at) AS last_done
   FROM event
   GROUP BY state
 )
-SELECT s.n, s.state, c.events, s.kind = 'pending' AS pending,
+SELECT s.n, s.state, c.events, c.stored, s.kind = 'pending' AS pending,
        CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. See docs/runbook.md.'
             ELSE s.next_step END AS next_step,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]

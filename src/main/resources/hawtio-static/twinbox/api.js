@@ -4,7 +4,7 @@ import { React, jolokiaService } from './lib.js';
 /** @typedef {Record<string, any>} Row */
 /** @typedef {Record<string, string>} Values */
 /** @typedef {{name: string, description: string, defaultValue: string | null}} Field */
-/** @typedef {{column: string, when: Values, text: string}} StateName */
+/** @typedef {{column: string, when: Values, pattern: string, text: string}} StateName */
 /** @typedef {{name: string, description: string, fields: Field[], forConsumer: boolean, refused: boolean, builtIn: boolean, stateNames: StateName[]}} Operation */
 /** @typedef {{mbean: string, topic: string, consumer: string, viewOnly: boolean, showPayloads: boolean, operations: Operation[]}} Process */
 /** @typedef {{rows: Row[], notes: string[], changed: boolean, total: number | null, repair: {number: number, ids: string} | null}} Result */
@@ -40,9 +40,9 @@ export const operationsOf = (processes) => [...new Map(processes.flatMap((proces
  * @type {(process: Process, operation: string, rows?: Row[]) => void}
  */
 function nameStates(process, operation, rows = []) {
-  for (const { column, when, text } of process.operations.find(({ name }) => name === operation)?.stateNames ?? []) {
+  for (const { column, when, pattern, text } of process.operations.find(({ name }) => name === operation)?.stateNames ?? []) {
     for (const row of rows) {
-      if (Object.entries(when).every(([name, value]) => row[name] === value)) row[column] = text;
+      if (Object.entries(when).every(([name, value]) => row[name] === value)) row[column] &&= row[column].replace(new RegExp(pattern), text);
     }
   }
 }

@@ -9,7 +9,7 @@ import { RepairButtons } from './repair.js';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** @param {Row} row */
-const inOutbox = (row) => row.state === 'unpublished' || row.state.endsWith('in the outbox');
+const inOutbox = (row) => /^unpublished$|^dead event$|in the outbox$/.test(row.state);
 
 export function Events() {
   const [query, setQuery] = router.useSearchParams();

@@ -54,7 +54,7 @@ function Group({ id, failures }) {
         return empty('This group is empty now', 'Its messages were applied or discarded, or have another error or state.');
       }
       const lookUp = group.call_state === 'unknown';
-      const isReplayed = group.state === 'dead' && rows.length > 0 && rows.every((row) => row.next_attempt_at);
+      const isReplayed = group.state.startsWith('dead') && rows.length > 0 && rows.every((row) => row.next_attempt_at);
       const differ = rows.some((row) => row.error !== group.error);
       const failure = { ...group, idempotency_key: rows.find((row) => row.id === chosen[0])?.idempotency_key };
       const ids = group.part === 'inbox' ? chosen.map(storedId) : chosen;

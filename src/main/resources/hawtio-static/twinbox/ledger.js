@@ -11,7 +11,7 @@ const SHOWN = 5;
 /** @type {Record<string, string>} */
 const TITLES = {
   balanced: 'is balanced',
-  different: 'does not balance',
+  different: 'is different from its source',
   accepted: 'has a difference that was accepted',
   overdue: 'has not balanced for two nights',
   'not compared yet': 'has not been compared yet',
@@ -84,7 +84,7 @@ function difference(pair) {
     amounts('Total', totals, [...totals, ...examples]),
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
-      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. They are reported until a run that covers this time range balances, or you ',
+      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. To clear this warning, correct them and run reconcile again for this whole time range, or ',
       link('operations', { run: 'reconcile-accept' }, 'accept them'), '.'));
 }
 

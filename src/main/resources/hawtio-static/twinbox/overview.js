@@ -18,7 +18,7 @@ const TROUBLE = {
   'last run': 'no run for an hour',
   'last run failed': 'last run failed',
   'next run': 'a scheduled run is overdue',
-  different: 'amounts differ from the source',
+  different: 'different from its source',
   overdue: 'not balanced for two nights',
   failed: 'reconcile failed',
   'nothing compared': 'reconcile found nothing to compare',
@@ -53,7 +53,7 @@ function words({ step, name, state, count, since, detail }) {
   if (count === null) {
     return { what: `consume is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
   }
-  return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}not received by ${name}` : state, when: `oldest ${age(since)}` };
+  return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}not received by ${name}` : state.startsWith('dead ') && count > 1 ? `${state}s` : state, when: `oldest ${age(since)}` };
 }
 
 /** @param {Row} fact */
@@ -86,7 +86,7 @@ function summary(facts) {
   const place = (fact) => (fact.step === 'inbox' || fact.step === 'reconcile' ? fact.name : fact.step);
   /** @param {Row} fact */
   const text = ({ state, count }) => TROUBLE[state]
-    ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : count ? `${number(count)} ${state}` : state);
+    ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : state.startsWith('dead ') ? plural(count, state) : count ? `${number(count)} ${state}` : state);
   return [...new Set(trouble.map(place))]
     .map((name) => `${name}: ${trouble.filter((fact) => place(fact) === name).map(text).join(', ')}.`).join(' ');
 }
@@ -99,7 +99,7 @@ function headline(facts) {
     return `Everything is flowing${pairs.length > 0 && pairs.every((fact) => fact.state === 'balanced') ? ', and the ledger balances' : ''}`;
   }
   if (worst(trouble) === 'needs repair') {
-    return pairs.some((fact) => fact.state === 'different') ? 'The ledger does not balance' : 'Something needs repair';
+    return pairs.some((fact) => fact.state === 'different') ? 'The ledger is different from its source' : 'Something needs repair';
   }
   return trouble.every((fact) => fact.step === 'reconcile') ? 'Events are flowing, but the ledger has no final result'
     : trouble.some((fact) => fact.state === 'paused') ? 'Something is paused' : 'Events are delayed';

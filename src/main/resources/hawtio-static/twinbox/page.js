@@ -51,7 +51,7 @@ function Views({ topic, choose }) {
   const overview = useRows('overview');
   const others = useOtherTopics();
   const facts = overview.result?.rows ?? [];
-  const failures = facts.filter(({ state }) => state === 'dead' || state === 'failing').reduce((sum, { count }) => sum + count, 0);
+  const failures = facts.filter(({ state }) => state.startsWith('dead') || state === 'failing').reduce((sum, { count }) => sum + count, 0);
   const consumers = [...new Set(facts.filter(({ step }) => step === 'inbox').map(({ name }) => name))];
   /** @type {Record<string, [string, React.ReactNode]>} */
   const views = {

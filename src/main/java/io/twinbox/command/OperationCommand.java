@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.StringUtils;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -176,7 +177,7 @@ final class OperationCommand implements Callable<Integer> {
       pause.await(() -> pauses(operations), seconds);
     }
     if (!json) {
-      print(result);
+      print(result, commit, out, err);
     }
     List<Map<String, Object>> outcome = List.of();
     if (underWay && seconds != null) {
@@ -226,7 +227,7 @@ final class OperationCommand implements Callable<Integer> {
       return 0;
     }
     if (pause != null) {
-      return pause.report() ? 0 : NOT_FINAL;
+      return pause.report(new JdbcTemplate(database)) ? 0 : NOT_FINAL;
     }
     if (has(outcome, "failed again") || result.skipped()) {
       return 1;
@@ -279,8 +280,7 @@ final class OperationCommand implements Callable<Integer> {
     return operations.run(pauses, Map.of(), WHO, false).rows();
   }
 
-  private void print(Result result) {
-    PrintWriter err = spec.commandLine().getErr();
+  private void print(Result result, boolean commit, PrintWriter out, PrintWriter err) {
     StateName.of(file).forEach(name -> result.rows().forEach(name::applyTo));
     // --json keeps the variable, which scripts pass to env.
     for (Map<String, Object> row : result.rows()) {
@@ -288,8 +288,14 @@ final class OperationCommand implements Callable<Integer> {
         row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
       }
     }
-    List<String> omitted =
-        Table.print(spec.commandLine().getOut(), result.rows(), result.total() != null);
+    List<String> omitted = List.of();
+    Object requested = result.rows().isEmpty() ? null : result.rows().get(0).get("requested");
+    if (file.isBuiltIn() && requested instanceof Number count) {
+      String noun = count.longValue() == 1 ? "message" : "messages";
+      out.printf("%,d %s %s be tried again.%n", count.longValue(), noun, commit ? "will" : "would");
+    } else {
+      omitted = Table.print(out, result.rows(), result.total() != null);
+    }
     result.notes().forEach(err::println);
     if (!omitted.isEmpty()) {
       Lines.wrap(

@@ -1,11 +1,13 @@
 package io.twinbox.command;
 
+import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlOperations.Result;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Implements {@code pause --wait}: waits until all processes have confirmed the pause. */
 final class PauseWait {
@@ -48,7 +50,7 @@ final class PauseWait {
   }
 
   /** Prints what is still running despite the pause, and returns true if nothing is. */
-  boolean report() {
+  boolean report(JdbcTemplate jdbc) {
     if (pause.get(RUNNING) != null) {
       err.printf("The pause is in place, but this is still running: %s.%n", pause.get(RUNNING));
     } else if (wasSilent) {
@@ -61,7 +63,8 @@ final class PauseWait {
     } else {
       err.println("All processes have confirmed the pause.");
     }
-    if (!pause.get("part").equals("consume")) {
+    String isOld = SqlResources.read("sql/commands/shared/predates-pauses.sql");
+    if (!pause.get("part").equals("consume") && jdbc.queryForObject(isOld, Boolean.class)) {
       err.printf(
           "A %s of 0.5.0 or earlier ignores the pause, and cannot be seen from here.%n",
           pause.get("part"));

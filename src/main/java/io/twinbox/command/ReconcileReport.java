@@ -53,7 +53,10 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
   private static String verdict(List<ReconciledFolder> folders, boolean isOpen) {
     List<String> faulty =
         folders.stream().filter(ReconciledFolder::needsRepair).map(f -> f.dir.toString()).toList();
-    if (!faulty.isEmpty()) {
+    if (folders.size() == 1 && !faulty.isEmpty()) {
+      boolean hasFaults = folders.get(0).states.stream().anyMatch(s -> !s.names().isEmpty());
+      return hasFaults ? "Some of the events above need repair" : "Something needs repair";
+    } else if (!faulty.isEmpty()) {
       return "Something needs repair in " + String.join(", ", faulty);
     } else if (isOpen || folders.stream().anyMatch(f -> f.pending() > 0 || f.readNothing)) {
       return "Nothing to repair so far, but not everything could be compared yet";
@@ -67,7 +70,15 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
 
   void printStates(List<State> states) {
     for (State state : states) {
-      out.printf("%,12d  %s%n", state.events(), StateName.inReconcile(state.state()));
+      // The state "in flight" includes stored messages, which the consumer has already received.
+      long stored = state.state().equals("in flight") ? state.stored() : 0;
+      if (stored > 0) {
+        out.printf("%,12d  stored%n", stored);
+      }
+      if (stored == state.events()) {
+        continue;
+      }
+      out.printf("%,12d  %s%n", state.events() - stored, StateName.inReconcile(state.state()));
       String indent = " ".repeat(14);
       long more = state.names().isEmpty() ? 0 : state.named() - state.names().size();
       String names =
@@ -76,6 +87,7 @@ record ReconcileReport(PrintWriter out, int limit, boolean isLog) {
           .filter(StringUtils::hasText)
           .forEach(text -> Lines.wrap(out, indent, text, indent.length()));
       if (state.repair() != null) {
+        out.println(indent + "To repair them, run:");
         // The repair command is not wrapped, so that the operator can copy it.
         out.println(indent + state.repair());
       }

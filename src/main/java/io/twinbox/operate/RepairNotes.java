@@ -117,11 +117,11 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
       }
       // The prefix "event:" keeps an event's id from being mistaken for a stored message's id.
       String asked = part.equals("inbox") || id.matches("(?i)event:.+") ? id : "event:" + id;
-      lines.addAll(
-          jdbc.query(
-              SqlResources.read("sql/operations/event.sql"),
-              parameters.addValue("ids", asked),
-              (row, number) -> "Skipped %s: %s.".formatted(id, row.getString(part))));
+      String event = SqlResources.read("sql/operations/event.sql");
+      for (Map<String, Object> row : jdbc.queryForList(event, parameters.addValue("ids", asked))) {
+        StateName.IN_EVENT.forEach(name -> name.applyTo(row));
+        lines.add("Skipped %s: %s.".formatted(id, row.get(part)));
+      }
     }
     if (more > 0) {
       lines.add("Skipped %d more.".formatted(more));

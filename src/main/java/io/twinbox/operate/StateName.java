@@ -9,58 +9,90 @@ import java.util.Map;
  *
  * @param column the column that contains the state
  * @param when the values that a row must have for this name to apply
+ * @param pattern a regular expression for the part of the value that the name replaces
  * @param text the name to show
  */
-public record StateName(String column, Map<String, String> when, String text) {
+public record StateName(String column, Map<String, String> when, String pattern, String text) {
 
-  private static final StateName MADE = call("carried out", "made");
-  private static final StateName NOT_MADE = call("not carried out", "not made");
+  private static final StateName MADE = prefix("call_state", "carried out", "made");
+  private static final StateName NOT_MADE = prefix("call_state", "not carried out", "not made");
+  private static final StateName DEAD_EVENT =
+      new StateName("state", Map.of("part", "outbox"), "^dead$", "dead event");
+  private static final StateName DEAD_LETTER = state("dead", "dead letter");
 
-  /** Returns the names for an operation's rows. A user's own operation is never translated. */
+  /** The names for the operation event, whose sentences also say why a repair skipped an id. */
+  static final List<StateName> IN_EVENT =
+      List.of(
+          state("due", "unpublished"),
+          state("waiting", "failing"),
+          state("dead", "dead event"),
+          prefix("outbox", "dead", "dead event"),
+          prefix("outbox", "waits for", "unpublished, and waits for"),
+          prefix("outbox", "rejected by Pub/Sub,", "failing. Pub/Sub has rejected it, and it"),
+          prefix("inbox", "waits for", "held back by"),
+          prefix("inbox", "failed,", "failing, and"),
+          prefix("inbox", "not received yet", "not received"));
+
+  /** Returns the names to apply to an operation's rows, in order. A user's own has none. */
   public static List<StateName> of(SqlFile operation) {
     if (!operation.isBuiltIn()) {
       return List.of();
     }
     return switch (operation.name()) {
-      case "status", "event" ->
+      case "event" -> IN_EVENT;
+      case "status" ->
           List.of(
               state("due", "unpublished"),
               state("waiting", "failing"),
+              DEAD_EVENT,
+              DEAD_LETTER,
+              state("amounts differ", "different"),
               state("database held", "on hold"));
       case "overview" ->
           List.of(
-              new StateName("state", Map.of("state", "waiting", "step", "outbox"), "unpublished"),
-              new StateName("state", Map.of("state", "waiting", "step", "inbox"), "stored"),
+              new StateName("state", Map.of("step", "outbox"), "^waiting$", "unpublished"),
+              new StateName("state", Map.of("step", "inbox"), "^waiting$", "stored"),
+              new StateName("state", Map.of("step", "outbox"), "^dead$", "dead event"),
+              DEAD_LETTER,
               state("held", "on hold"));
       case "search" ->
           List.of(
               state("waiting in the outbox", "unpublished"),
               state("waiting", "stored"),
+              state("dead in the outbox", "dead event"),
+              DEAD_LETTER,
               MADE,
               NOT_MADE);
-      case "failures", "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NOT_MADE);
+      case "failures" -> List.of(DEAD_EVENT, DEAD_LETTER, MADE, NOT_MADE);
+      case "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NOT_MADE);
       default -> List.of();
     };
   }
 
   /** Returns the name to show for a state in sql/reconcile/states.sql. */
   public static String inReconcile(String state) {
-    return Map.of("queued", "unpublished", "waiting", "not received", "undecided", "in doubt")
-        .getOrDefault(state, state);
+    return switch (state) {
+      case "queued" -> "unpublished";
+      case "waiting", "in flight" -> "not received";
+      case "undecided" -> "in doubt";
+      case "dead" -> "dead event";
+      case "discarded" -> "discarded or cancelled";
+      default -> state;
+    };
   }
 
   /** Writes the manual's name into a result row that has this state. api.js mirrors this. */
   public void applyTo(Map<String, Object> row) {
     if (when.entrySet().stream().allMatch(e -> e.getValue().equals(row.get(e.getKey())))) {
-      row.put(column, text);
+      row.computeIfPresent(column, (name, value) -> value.toString().replaceFirst(pattern, text));
     }
   }
 
   private static StateName state(String value, String text) {
-    return new StateName("state", Map.of("state", value), text);
+    return new StateName("state", Map.of("state", value), ".+", text);
   }
 
-  private static StateName call(String value, String text) {
-    return new StateName("call_state", Map.of("call_state", value), text);
+  private static StateName prefix(String column, String words, String text) {
+    return new StateName(column, Map.of(), "^" + words, text);
   }
 }

@@ -195,7 +195,7 @@ class AmbiguousIdsTest extends CommandTestBase {
     repair("inbox-discard --ids=stored:1");
     repair("inbox-replay --ids=stored:1,event:1");
     assertThat(err.toString())
-        .contains("Skipped stored:1: discarded.", "Skipped event:1: not received yet.");
+        .contains("Skipped stored:1: discarded.", "Skipped event:1: not received.");
 
     jdbc.execute("DELETE FROM produce_watermark");
     repair("outbox-discard --ids=2");

@@ -122,7 +122,7 @@ class CommandsTest extends CommandTestBase {
   }
 
   @Test
-  void anEventsStateIsSaidInWords() {
+  void anEventsStateIsSaidInWords() throws IOException {
     settings.put("twinbox.consumer", "ledger");
     UUID dead = put("too large", "{}", "C-1");
     UUID later = put("later", "{}", "C-1");
@@ -139,13 +139,21 @@ class CommandsTest extends CommandTestBase {
         """);
 
     assertThat(event(dead))
-        .contains("outbox: dead. Run outbox-replay or outbox-discard\ninbox: not received yet\n");
-    assertThat(event(later)).contains("outbox: waits for %s of the same".formatted(dead));
+        .contains("outbox: dead event. Run outbox-replay or outbox-discard\ninbox: not received\n");
+    assertThat(event(later))
+        .contains("outbox: unpublished, and waits for %s of the same".formatted(dead));
     assertThat(event("INV-1")).contains("outbox: not in this database\ninbox: applied\n");
     assertThat(event("INV-2"))
         .contains("inbox: dead letter whose call may have been made. Look at", "dead_letter: 1");
     assertThat(event("2"))
-        .contains("inbox: waits for an earlier message of", "dead_letter: 2\n", "waits_for: 1");
+        .contains("inbox: held back by an earlier message of", "dead_letter: 2\n", "waits_for: 1");
+    jdbc.execute(
+        "UPDATE pubsub_outbox_queue SET due_at = now() + interval '1 minute', attempts = 1");
+    assertThat(event(dead)).contains("outbox: failing. Pub/Sub has rejected it, and it will be");
+    jdbc.execute(
+        "UPDATE transactional_inbox_dead_letter SET due_at = now() + interval '1 minute', attempts = 1, failures = 1");
+    assertThat(event("2")).contains("inbox: failing, and will be tried again");
+    assertThat(rows("event --ids=2", "inbox")).containsExactly("failed, will be tried again");
     assertThat(event("INV-9"))
         .isEqualTo(
             """
@@ -202,7 +210,8 @@ class CommandsTest extends CommandTestBase {
           {
             "outbox-replay --ids=" + waits,
             "0",
-            "Skipped %s: waits for dispatch to publish it to orders.".formatted(waits)
+            "Skipped %s: unpublished, and waits for dispatch to publish it to orders."
+                .formatted(waits)
           },
           {"outbox-discard --ids=" + waits.replace(waits.charAt(0), 'f'), "0", unknown},
           {"outbox-republish --ids=" + waits, "0", "waits for dispatch to publish it to orders."},
@@ -210,7 +219,9 @@ class CommandsTest extends CommandTestBase {
         }) {
       boolean findsNothing = repair[0].endsWith("--id=5") || repair[2].equals(unknown);
       assertThat(run((repair[0] + " --reason=why").split(" "))).isEqualTo(findsNothing ? 1 : 0);
-      assertThat(out.toString().strip()).as(repair[0]).endsWith(repair[1]).hasLineCount(2);
+      assertThat(out.toString().strip())
+          .as(repair[0])
+          .matches(".+\\R.*%1$s|%1$s messages? would be tried again\\.".formatted(repair[1]));
       assertThat(err.toString()).as(repair[0]).contains(repair[2]);
     }
     assertThat(run("call-repeat", "--reason=why", "--json")).isZero();

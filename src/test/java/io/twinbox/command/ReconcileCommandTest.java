@@ -41,18 +41,19 @@ class ReconcileCommandTest extends TwinboxTest {
   private static final String REPORT =
       """
                990  applied
-                 1  discarded
+                 1  discarded or cancelled
                  1  unread
                     The next run of produce will read these rows.
                  1  unpublished
                     These events are in the outbox, waiting to be published.
-                 1  in flight
+                 1  not received
                     These events are published, but not applied yet. They count as lost after 15 minutes.
                  1  failing
                     The handler or the call has failed. These messages will be tried again.
                  1  missing
                     These rows are in BigQuery, but not in the outbox.
                     e2
+                    To repair them, run:
                     java -jar twinbox.jar backfill --from=2026-01-01T00:00:00.000000Z --until=2026-01-02T00:00:00.000000Z
                  1  duplicated
                     BigQuery has several rows with the same event_key. Only one was emitted. Give each row its own key.
@@ -60,20 +61,25 @@ class ReconcileCommandTest extends TwinboxTest {
                  2  rejected
                     These rows cannot become events. Correct them in BigQuery; produce-rejects shows the reasons.
                     (no event_key), e3
-                 1  dead
+                 1  dead event
                     Pub/Sub has rejected these events too often.
                     e4
+                    To repair them, run:
                     java -jar twinbox.jar outbox-replay --reason=reconcile --ids=%s
                  1  lost
                     These events were published more than 15 minutes ago, but not applied. Look at the subscription's backlog
                     first. After a restore, follow docs/restore.md instead.
                     e10
+                    To repair them, run:
                     java -jar twinbox.jar outbox-republish --reason=reconcile --ids=%s
                  1  dead letter
                     These messages have failed too often.
                     e9
+                    To repair them, run:
                     java -jar twinbox.jar inbox-replay --reason=reconcile --ids=1
       This result is not final: 4 of the events are not applied yet, and may turn out to be lost. Run reconcile again later.
+
+      Result: Some of the events above need repair.
       """;
 
   private final StringWriter output = new StringWriter();

@@ -66,7 +66,8 @@ class RepairTargetTest extends CommandTestBase {
     assertThat(groups).hasSize(2);
 
     assertThat(repair("outbox-replay --ids=" + groups.get(0))).endsWith("1\n");
-    assertThat(repair("inbox-replay --ids=" + groups.get(1))).endsWith("1\n");
+    assertThat(repair("inbox-replay --ids=" + groups.get(1)))
+        .contains("1 message will be tried again.");
 
     assertThat(err.toString()).contains("twinbox.jar outcome --repair=1 --database=inbox");
     assertThat(rows("outcome --repair=1 --database=inbox", "outcome")).containsExactly("pending");
@@ -84,7 +85,7 @@ class RepairTargetTest extends CommandTestBase {
       assertThat(commit(command)).as(command).isEqualTo(2);
       assertThat(err.toString()).contains("--database=outbox");
     }
-    assertThat(repair("inbox-replay --database=outbox")).endsWith("1\n");
+    assertThat(repair("inbox-replay --database=outbox")).contains("1 message will be tried again.");
 
     settings.put(INBOX_URL, "jdbc:postgresql://127.0.0.1:%d/inbox".formatted(FreePort.next()));
     assertThat(commit("pause")).isEqualTo(3);
@@ -171,7 +172,7 @@ class RepairTargetTest extends CommandTestBase {
 
     // Clear the consumer setting, as if the command ran outside any consumer's folder.
     settings.put("twinbox.consumer", "");
-    assertThat(repair(replay)).endsWith("1\n");
+    assertThat(repair(replay)).contains("1 message will be tried again.");
     assertThat(commit("inbox-replay")).as("without ids, it needs a consumer").isOne();
   }
 

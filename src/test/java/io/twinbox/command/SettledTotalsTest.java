@@ -223,8 +223,9 @@ class SettledTotalsTest extends TotalsTestBase {
 
     assertThat(balance().get("differences").findValuesAsText("difference"))
         .containsExactly("0.01", "-5");
-    assertThat(balance().get("reason").asText()).contains("2 events are dead or failing");
-    assertThat(csv()).singleElement().asString().contains("not listed: 2 events are dead");
+    assertThat(balance().get("reason").asText())
+        .contains("2 events are failing, held back or dead");
+    assertThat(csv()).singleElement().asString().contains("not listed: 2 events are failing");
   }
 
   @Test

@@ -104,7 +104,7 @@ class StuckEventsTest extends CommandTestBase {
 
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= Lines.WIDTH);
     assertThat(out.toString().replaceAll("\\s+", " "))
-        .contains("which is the end of a long error", "last_error of these 2: handle")
+        .contains("which is the end of a long error", "last_error (the 2 rows above): handle")
         .doesNotContain("\u001b");
     assertThat(err.toString()).contains("100 of 203", "--limit=203");
   }
@@ -269,6 +269,29 @@ class StuckEventsTest extends CommandTestBase {
     topicFile("status.operation.sql", "-- Lists invoices.\nSELECT 'due' AS state");
     run("status");
     assertThat(out.toString().lines()).containsExactly("state", "due");
+  }
+
+  @Test
+  void textTellsDeadLettersFromDeadEventsButJsonCallsBothDead() throws Exception {
+    put("too large");
+    jdbc.execute(
+        "UPDATE pubsub_outbox_queue SET due_at = 'infinity', attempts = 1, last_error = 'large'");
+
+    for (String command : List.of("status", "overview", "failures")) {
+      run(command);
+      assertThat(out.toString()).contains("  dead letter ", "  dead event ");
+      assertThat(rows(command, "state")).contains("dead").noneMatch(s -> s.startsWith("dead "));
+    }
+  }
+
+  @Test
+  void reconcileShowsAReplayedMessageAsStoredInTextAndAsInFlightInJson() throws Exception {
+    repair("inbox-replay --ids=" + id(182));
+
+    run("reconcile", "--from=2000-01-01");
+    assertThat(out.toString()).contains(" 1  stored").doesNotContain("not received");
+    assertThat(rows("reconcile --from=2000-01-01", "state", "events")).contains("in flight 1");
+    assertThat(out.toString()).doesNotContain("\"stored\"");
   }
 
   @Test

@@ -40,6 +40,8 @@ class TotalsTest extends TotalsTestBase {
             007       USD       total                          (none)                              7           7
             =1+1      USD       total                               7                         (none)          -7
             cent      EUR       total   12,345,678,901,234,567,890.12  12,345,678,901,234,567,890.13        0.01
+
+            Result: Something needs repair.
             """);
     assertThat(err.toString()).contains("Find the cause");
     assertThat(Files.readAllLines(csv))

@@ -24,7 +24,7 @@ class WrongClockTest extends CommandTestBase {
     assertThat(postponed(jdbc)).isEqualTo(2);
 
     assertThat(repair("outbox-replay")).endsWith("1\n");
-    assertThat(repair("inbox-replay")).endsWith("1\n");
+    assertThat(repair("inbox-replay")).contains("1 message will be tried again.");
     createTopicAndSubscription();
     start("dispatch,consume");
 

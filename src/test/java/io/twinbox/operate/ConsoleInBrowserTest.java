@@ -56,7 +56,10 @@ class ConsoleInBrowserTest extends TwinboxTest {
               .with("TWINBOX_OPERATE_SHOW_PAYLOADS", "true")
               .start()) {
         browser.get("http://127.0.0.1:%d/actuator/hawtio".formatted(twinbox.ready().port()));
-        see("Something needs repair", "ledger: 203 dead, 108 held back", "applied by ledger");
+        see(
+            "Something needs repair",
+            "ledger: 203 dead letters, 108 held back",
+            "applied by ledger");
 
         followAnOrder();
         repairTheGroups();
@@ -162,7 +165,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
     jdbc.execute(
         "SELECT outbox_put('orders', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
     press("Overview");
-    see("The ledger does not balance", "2026-01-01 until 2026-02-03 02:10 UTC");
+    see("The ledger is different from its source", "2026-01-01 until 2026-02-03 02:10 UTC");
     see(MARKUP + "1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
     see("1 changed row was not emitted");
 
@@ -198,7 +201,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
         SELECT outbox_put('payouts', 'late');
         UPDATE pubsub_outbox_queue SET due_at = now() - interval '1 hour' WHERE topic_name = 'payouts'
         """);
-    see("Something needs repair in payouts", "bank: 1 dead", "payouts needs repair");
+    see("Something needs repair in payouts", "bank: 1 dead letter,", "payouts needs repair");
     see("outbox: 1 unpublished");
   }
 

@@ -98,7 +98,7 @@ class ServeTest {
     assertThat(SampleServices.get(port, "health/attention", false).body())
         .isEqualTo("{\"status\":\"DOWN\"}");
     assertThat(SampleServices.get(port, "health/attention", true).body())
-        .contains("\"inbox mail\":\"dead\"", "\"inbox payments\":\"paused\"");
+        .contains("\"inbox mail\":\"dead letter\"", "\"inbox payments\":\"paused\"");
   }
 
   @Test

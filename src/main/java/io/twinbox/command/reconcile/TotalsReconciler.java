@@ -182,7 +182,7 @@ public final class TotalsReconciler {
     } else if (isFinal && differs) {
       long events = settled.count("stuck");
       String stuck =
-          "%,d %s dead or failing, which may explain the difference. Run the command failures to see why."
+          "%,d %s failing, held back or dead, which may explain the difference. Run the command failures to see why."
               .formatted(events, events == 1 ? "event is" : "events are");
       return balance(pair, Result.DIFFERENT, events > 0 ? stuck : null, amounts);
     } else if (!isFinal || isBehind || (amounts.unsettled > 0 && !amounts.hasAmounts())) {
