@@ -64,6 +64,8 @@ class ReferenceListsTest extends CommandTestBase {
                 "`%s` | %s"
                     .formatted(
                         StateName.inReconcile(row.getString("state")), row.getString("kind")));
+    // The report lists stored messages separately from the other events in flight.
+    states.add("`stored` | pending");
     assertThat(
             find("(?m)^\\| (`.+?` \\| \\w+)", section("docs/reference.md", "States of reconcile")))
         .hasSameElementsAs(states);
