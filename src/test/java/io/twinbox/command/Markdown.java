@@ -10,7 +10,7 @@ final class Markdown {
   private static final String OPTION = "--[a-z][\\w.-]*\\w";
   private static final String FILE_OR_SETTING = "[a-zA-Z*~][\\w/-]*(?:[._][a-zA-Z][\\w-]*)+";
   private static final String COMMAND =
-      "\\b(?:inbox|outbox|call)-[a-z-]+|(?<=the command |[Tt]he operation )[a-z-]+";
+      "\\b(?:inbox|outbox|call)-[a-z-]+|(?<=the command |[Tt]he operation )(?!line)[a-z-]+";
   private static final String FOLDER = "(?:topics|deploy)/[\\w/:]+";
   private static final String VALUE = "(?:=[\\w.-]*\\w)?";
   private static final String URL = "\\w+://\\S*\\w";
