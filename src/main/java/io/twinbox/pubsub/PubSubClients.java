@@ -37,6 +37,7 @@ public class PubSubClients {
       String subscription, MessageReceiver receiver, ClientInterceptor... interceptors) {
     Subscriber.Builder builder = Subscriber.newBuilder(subscription, receiver);
     List<ClientInterceptor> all = new ArrayList<>(List.of(interceptors));
+    all.add(new UnansweredPings(!emulatorHost.isBlank()));
     // Adding interceptors requires a custom channel, so repeat the Pub/Sub client's defaults.
     InstantiatingGrpcChannelProvider.Builder channels =
         SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
@@ -45,7 +46,6 @@ public class PubSubClients {
             .setKeepAliveTimeDuration(Duration.ofMinutes(5))
             .setInterceptorProvider(() -> all);
     if (!emulatorHost.isBlank()) {
-      all.add(new UnansweredPings());
       builder.setCredentialsProvider(NoCredentialsProvider.create());
       channels
           .setEndpoint(emulatorHost)
