@@ -1,9 +1,11 @@
 # shellcheck shell=bash
-# Installs OpenTofu, Google's provider, kubectl, MkDocs and the linters from conda-forge, and puts them on the path. Source it in the top folder.
+# Installs OpenTofu, Google's provider, kubectl, pg_dump, MkDocs and the linters from conda-forge, and puts them on the path.
+# Source it in the top folder.
 tools=$PWD/.ci/tools
-[ -x "$tools/bin/mkdocs" ] \
+[ -x "$tools/bin/pg_dump" ] \
   || micromamba create --yes --quiet --prefix "$tools" --channel conda-forge \
-    opentofu 'terraform-provider-google>=7.33,<8' kubernetes-client shellcheck actionlint 'mkdocs<2' mkdocs-material ruff mypy >/dev/null \
+    opentofu 'terraform-provider-google>=7.33,<8' kubernetes-client postgresql=18 \
+    shellcheck actionlint 'mkdocs<2' mkdocs-material ruff mypy >/dev/null \
   || return
 
 # OpenTofu then downloads nothing.

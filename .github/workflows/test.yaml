@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [.ci/run, .ci/postgres 17, .ci/postgres 18]
+        command: [.ci/run, .ci/postgres 14, .ci/postgres 18]
     steps:
       - uses: actions/checkout@v7
         with:

@@ -216,7 +216,7 @@ class RestoreTest extends RestoreTestBase {
     assertOnceAndInOrder(1, "in flight");
   }
 
-  private void restoreAndAwaitHold(String url) throws InterruptedException {
+  private void restoreAndAwaitHold(String url) throws Exception {
     restore(url);
     eventually().until(() -> !inbox.queryForList("TABLE twinbox_hold").isEmpty());
   }

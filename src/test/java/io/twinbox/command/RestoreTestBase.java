@@ -1,18 +1,15 @@
 package io.twinbox.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,8 +22,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Sets up a consumer that calls a payment provider, and makes backups with {@code pg_dump}. A
- * payload such as "a1" consists of a customer, which is the ordering key, and a sequence number.
+ * Sets up a consumer that calls a payment provider, and makes backups. A payload such as "a1"
+ * consists of a customer, which is the ordering key, and a sequence number.
  */
 abstract class RestoreTestBase extends CommandTestBase {
 
@@ -38,6 +35,7 @@ abstract class RestoreTestBase extends CommandTestBase {
   final List<Charge> charges = new CopyOnWriteArrayList<>();
   final Map<String, Answer> remembered = new ConcurrentHashMap<>();
   final Set<String> refused = ConcurrentHashMap.newKeySet();
+  private final Map<String, Backup> backups = new HashMap<>();
   Instant backup;
   String inboxUrl;
   JdbcTemplate inbox;
@@ -164,39 +162,10 @@ abstract class RestoreTestBase extends CommandTestBase {
 
   void backUp(String url) throws InterruptedException {
     backup = Instant.now();
-    postgresTool("pg_dump", url, "--format=custom", "--file=" + topicDir.resolve("backup"));
+    backups.put(url, new Backup(url, topicDir.resolve("backup")));
   }
 
-  void restore(String url) throws InterruptedException {
-    String name = url.substring(url.lastIndexOf('/') + 1);
-    JdbcTemplate server = new JdbcTemplate(dataSource(url.replace(name, "postgres")));
-    server.execute("DROP DATABASE %s (FORCE)".formatted(name));
-    server.execute("CREATE DATABASE %s TEMPLATE template0".formatted(name));
-    postgresTool("pg_restore", url, "--exit-on-error", topicDir.resolve("backup").toString());
-  }
-
-  private static void postgresTool(String tool, String url, String... arguments)
-      throws InterruptedException {
-    // Prefer the tool from the server's installation, as an older pg_dump refuses a newer server.
-    Path beside = Path.of(System.getProperty("postgres", ""), "bin", tool);
-    String program = Files.exists(beside) ? beside.toString() : tool;
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                program,
-                "--username=" + LocalPostgres.USER,
-                "--dbname=" + url.replace("jdbc:", "")));
-    command.addAll(List.of(arguments));
-    ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true);
-    process.environment().put("LC_ALL", "C");
-    process.environment().put("PGPASSWORD", LocalPostgres.PASSWORD);
-    try {
-      Process running = process.start();
-      String output = new String(running.getInputStream().readAllBytes(), UTF_8);
-      assumeFalse(output.contains("server version mismatch"), output);
-      assertThat(running.waitFor()).as(output).isZero();
-    } catch (IOException e) {
-      abort(tool + " is not installed");
-    }
+  void restore(String url) throws IOException, InterruptedException {
+    backups.get(url).restore();
   }
 }
