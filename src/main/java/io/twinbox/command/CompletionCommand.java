@@ -16,6 +16,9 @@ final class CompletionCommand implements Runnable {
   public void run() {
     String script = AutoComplete.bash("twinbox", spec.root().commandLine());
     // Lets bash complete file names wherever the script has no suggestion.
-    spec.commandLine().getOut().println(script.replace("compopt +o default", "compopt -o default"));
+    script = script.replace("compopt +o default", "compopt -o default");
+    // With this option, zsh would stop completing the arguments of the user's own aliases.
+    script = script.replaceFirst(" *#.*\\R *setopt COMPLETE_ALIASES\\R", "");
+    spec.commandLine().getOut().println(script);
   }
 }

@@ -66,4 +66,9 @@ class HelpTest {
     assertThat(run(line(), "owed", "--help")).contains("twinbox owed --customer=VALUE");
     assertThat(run(line(), "completion", "--help")).contains("Our own.");
   }
+
+  @Test
+  void theCompletionScriptLeavesTheOptionsOfZshAlone() {
+    assertThat(run(line(), "completion")).contains("bashcompinit").doesNotContain("setopt");
+  }
 }
