@@ -11,6 +11,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -35,12 +36,14 @@ final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--topic",
+      paramLabel = "NAME",
       defaultValue = "orders",
       description = "The topic's name (default: ${DEFAULT-VALUE})")
   private String topic;
 
   @Option(
       names = "--consumer",
+      paramLabel = "NAME",
       defaultValue = "ledger",
       description = "The consumer's name (default: ${DEFAULT-VALUE})")
   private String consumer;
@@ -56,6 +59,7 @@ final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--region",
+      paramLabel = "REGION",
       defaultValue = "europe-west1",
       description = "The region in that project (default: ${DEFAULT-VALUE})")
   private String region;
@@ -105,7 +109,8 @@ final class InitCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "With --own-database, the topic and the cluster belong to another project. Leave out --query and --new-cluster.");
     }
-    if (googleProject != null && !(googleProject + " " + region).matches("[a-z0-9-]+ [a-z0-9-]+")) {
+    if (!(Objects.toString(googleProject, "none") + " " + region)
+        .matches("[a-z0-9-]+ [a-z0-9-]+")) {
       throw new IllegalArgumentException(
           "--google-project and --region take ids, such as my-project and europe-west1.");
     }

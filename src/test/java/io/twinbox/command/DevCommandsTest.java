@@ -290,9 +290,12 @@ class DevCommandsTest implements LocalBackends {
       assertThat(Rendered.from(deploy).toString())
           .contains(
               "\"kind\":\"Namespace\"",
+              "us-east1-docker.pkg.dev/",
               "\"name\":\"%s\"".formatted(folder.replace("deploy", "twinbox")));
       Plan plan = Plan.of(deploy);
       assertThat(plan.resources("google_container_cluster", "name")).containsExactly("twinbox");
+      assertThat(plan.resources("google_artifact_registry_repository", "location"))
+          .containsExactly("us-east1");
       assertThat(plan.resources("google_sql_database_instance", "name")).containsExactly("twinbox");
     }
   }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.core.env.PropertyResolver;
@@ -15,6 +16,7 @@ import org.springframework.core.env.PropertyResolver;
 public record Deployment(Templates templates) {
 
   private static final String MODULE = "(?ms)^module \"twinbox\".*?";
+  private static final Pattern REGION = Pattern.compile("CLOUD_SQL_INSTANCE=.*:([a-z0-9-]+):");
 
   public void create(boolean cloudRun, String googleProject, String region) throws IOException {
     SharedFiles shared = new SharedFiles(templates.project());
@@ -28,10 +30,10 @@ public record Deployment(Templates templates) {
     templates.write("gitignore", file(".gitignore"));
     if (googleProject != null) {
       templates.write("terraform.tfvars", file("terraform.tfvars"));
-      for (String name : List.of("terraform.tfvars", "environment.properties")) {
-        replace(name, "europe-west1", region);
-        replace(name, "my-project", googleProject);
-      }
+    }
+    for (String name : List.of("terraform.tfvars", "environment.properties")) {
+      replace(name, "europe-west1", region);
+      replace(name, "my-project", Objects.requireNonNullElse(googleProject, "my-project"));
     }
     if (cloudRun) {
       addPlatform(true);
@@ -99,7 +101,14 @@ public record Deployment(Templates templates) {
   }
 
   public void addCluster() throws IOException {
-    templates.write("cluster.tf", file("cluster.tf"));
+    // An existing registry must stay where it is: Terraform would delete its images to move it.
+    if (!Files.exists(file("cluster.tf"))) {
+      templates.write("cluster.tf", file("cluster.tf"));
+      Matcher region = REGION.matcher(Environment.withoutComments(file("environment.properties")));
+      String location = region.find() ? region.group(1) : "europe";
+      replace("cluster.tf", "europe", location);
+      replace("kustomization.yaml", "europe-docker", location + "-docker");
+    }
     addInstance();
     String network = "module.twinbox_cluster.network";
     edit(

@@ -3,4 +3,7 @@ module "twinbox_cluster" {
   source  = "./twinbox/deploy/terraform/cluster"
   project = var.project
   region  = var.region
+
+  # newName in kustomization.yaml begins with this location. Changing it after the first apply deletes the images.
+  registry_location = "europe"
 }
