@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.StringUtils;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -227,7 +226,7 @@ final class OperationCommand implements Callable<Integer> {
       return 0;
     }
     if (pause != null) {
-      return pause.report(new JdbcTemplate(database)) ? 0 : NOT_FINAL;
+      return pause.report() ? 0 : NOT_FINAL;
     }
     if (has(outcome, "failed again") || result.skipped()) {
       return 1;

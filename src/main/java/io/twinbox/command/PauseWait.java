@@ -1,13 +1,11 @@
 package io.twinbox.command;
 
-import io.twinbox.database.SqlResources;
 import io.twinbox.operate.SqlOperations.Result;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Implements {@code pause --wait}: waits until all processes have confirmed the pause. */
 final class PauseWait {
@@ -50,7 +48,7 @@ final class PauseWait {
   }
 
   /** Prints what is still running despite the pause, and returns true if nothing is. */
-  boolean report(JdbcTemplate jdbc) {
+  boolean report() {
     if (pause.get(RUNNING) != null) {
       err.printf("The pause is in place, but this is still running: %s.%n", pause.get(RUNNING));
     } else if (wasSilent) {
@@ -63,10 +61,9 @@ final class PauseWait {
     } else {
       err.println("All processes have confirmed the pause.");
     }
-    String isOld = SqlResources.read("sql/commands/shared/predates-pauses.sql");
-    if (!pause.get("part").equals("consume") && jdbc.queryForObject(isOld, Boolean.class)) {
+    if (!pause.get("part").equals("consume")) {
       err.printf(
-          "A %s of 0.5.0 or earlier ignores the pause, and cannot be seen from here.%n",
+          "If you still run a %s of 0.5.0 or earlier, it ignores the pause, and cannot be seen from here.%n",
           pause.get("part"));
     }
     return pause.get(RUNNING) == null;

@@ -94,13 +94,8 @@ class PauseTest extends CommandTestBase {
     assertThat(err.toString()).contains("still running: a process of 0.5.0 or earlier");
     assertThat(run("inbox-history", "--reason=new")).isOne();
     assertThat(err.toString()).contains("paused, but still running: a process of 0.5.0");
-    jdbc.execute("UPDATE twinbox_schema_history SET installed_on = now()");
     repair("pause --part=dispatch --wait");
-    assertThat(err.toString()).doesNotContain("0.5.0");
-    jdbc.execute(
-        "UPDATE twinbox_schema_history SET installed_on = '2026-01-01' WHERE version = '1'");
-    repair("pause --part=dispatch --wait");
-    assertThat(err.toString()).contains("A dispatch of 0.5.0 or earlier ignores the pause");
+    assertThat(err.toString()).contains("dispatch of 0.5.0", "ignores the pause");
 
     String why = "postgres/%s: INC-7".formatted(System.getProperty("user.name"));
     assertThat(rows("overview", "step", "state", "detail"))
