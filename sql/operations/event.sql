@@ -1,4 +1,5 @@
--- Shows the state of events: scheduled, unpublished, published, applied, failing, dead, discarded or unknown.
+-- Shows the state of events: scheduled, unpublished, dead event, published, not received, held back, failing, dead letter, applied
+-- or discarded. The column state is the state in the outbox. The columns dead_letter and waits_for are ids of stored messages, in any state.
 -- @ids  Event ids (the attribute outbox_id), event keys, message keys or ids of stored messages, separated by commas
 SELECT wanted.id,
        CASE
@@ -8,6 +9,7 @@ SELECT wanted.id,
          WHEN s.state = 'due' THEN coalesce('waits for ' || nullif(first.id, s.id) || ' of the same ordering key', 'waits for dispatch to publish it to ' || s.topic_name)
          WHEN s.id IS NOT NULL THEN s.state || CASE WHEN s.created_at IS NULL THEN ', and its payload has been deleted' ELSE '' END
          WHEN l.id IS NULL AND i.consumer IS NULL THEN 'nothing is known of this id. If it is an ordering key, run search'
+           || CASE WHEN :topic = '' THEN '. If it is an event key, add --topic' ELSE '' END
          ELSE 'not in this database'
        END || CASE WHEN s.topic_name <> nullif(:topic, '') THEN '. To repair it, use --topic=' || s.topic_name ELSE '' END AS outbox,
        CASE

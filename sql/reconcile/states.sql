@@ -12,7 +12,7 @@ FROM (VALUES
   (5, 'queued', 'pending', 'These events are in the outbox, waiting to be published.'),
   (6, 'paused', 'pending', format('These events wait in Pub/Sub until the consumer is resumed. Pub/Sub drops them after %s.', make_interval(days => :retention_days))),
   (6, 'waiting', 'pending', 'These events are probably waiting in Pub/Sub: the consumer is down, has just come back, or is still applying old events.'),
-  (6, 'in flight', 'pending', 'These events are published, but not applied yet. They count as lost after 15 minutes.'),
+  (6, 'in flight', 'pending', 'These events count as lost 15 minutes after they were published, unless the consumer is paused, down or behind.'),
   (7, 'failing', 'pending', 'The handler or the call has failed. These messages will be tried again.'),
   (8, 'held back', 'pending', 'These messages wait for an earlier message with the same ordering key, which is being tried again.'),
   (9, 'missing', 'fault', 'These rows are in BigQuery, but not in the outbox.'),

@@ -47,7 +47,8 @@ class ReconcileCommandTest extends TwinboxTest {
                  1  unpublished
                     These events are in the outbox, waiting to be published.
                  1  not received
-                    These events are published, but not applied yet. They count as lost after 15 minutes.
+                    These events count as lost 15 minutes after they were published, unless the consumer is paused, down or
+                    behind.
                  1  failing
                     The handler or the call has failed. These messages will be tried again.
                  1  missing
