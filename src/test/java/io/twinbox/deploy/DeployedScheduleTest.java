@@ -35,7 +35,7 @@ class DeployedScheduleTest {
     templates.writeTopic();
     templates.writeQuery();
     Deployment deployment = new Deployment(templates);
-    deployment.create(false, null, null);
+    deployment.create(false, null, "europe-west1");
     deployment.addTopic();
     deployment.addQuery();
     Path overlay = templates.topicDir().resolve("kustomization.yaml");
