@@ -1,7 +1,5 @@
 package io.twinbox.pubsub;
 
-import com.google.api.gax.rpc.ApiException;
-import com.google.api.gax.rpc.StatusCode.Code;
 import io.twinbox.errors.Causes;
 import java.util.regex.Pattern;
 
@@ -16,17 +14,17 @@ public final class PubSubErrors {
 
   public static String explain(Throwable failure, String role) {
     String answer = Causes.describe(failure).strip();
-    return answer + (answer.matches(".*[.!?]") ? "" : ".") + advice(failure, answer, role);
+    return answer + (answer.matches(".*[.!?]") ? "" : ".") + advice(answer, role);
   }
 
-  private static String advice(Throwable failure, String answer, String role) {
+  private static String advice(String answer, String role) {
     if (LACKS_ROLE.matcher(answer).matches()) {
       return " Grant %s to this process's service account.".formatted(role);
     }
     if (answer.contains("regional")) {
       return " Set PUBSUB_ENDPOINT, for example to europe-west4-pubsub.googleapis.com:443.";
     }
-    if (failure instanceof ApiException e && e.getStatusCode().getCode() == Code.NOT_FOUND) {
+    if (answer.startsWith("NOT_FOUND")) {
       return " Create it, or correct its name.";
     }
     return "";
