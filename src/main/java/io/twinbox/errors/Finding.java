@@ -7,7 +7,7 @@ import org.apache.camel.LineNumberAware;
  * into a link.
  *
  * @param file empty if the mistake is in the environment or on the command line
- * @param line counted from 1
+ * @param line counted from 1, or 0 if the mistake concerns the whole file
  * @param problem what is wrong, without a full stop
  * @param remedy what to write instead, as a sentence
  * @param isNote whether earlier versions said nothing, so that it fails {@code --strict} only in a
@@ -57,6 +57,7 @@ public record Finding(
 
   @Override
   public String toString() {
-    return "%s%s. %s".formatted(file.isEmpty() ? "" : file + ":" + line + ": ", problem, remedy);
+    String place = file.isEmpty() ? "" : file + ":" + Math.max(1, line) + ": ";
+    return "%s%s. %s".formatted(place, problem, remedy);
   }
 }
