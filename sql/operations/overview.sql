@@ -45,8 +45,6 @@ fact (step, name, state, count, since, error) AS (
   WHERE key_parts = 'attributes.outbox_id' AND seen_at IS NOT NULL AND done_at IS NOT NULL AND NOT inbox_knows(consumer, key)
   GROUP BY consumer
   UNION ALL
-  SELECT 4, consumer, CASE WHEN seen_at > now() - interval '1 minute' THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL FROM consumer
-  UNION ALL
   -- `twinbox run` signals that an edited handler failed to load by keeping a database session named "twinbox outdated ..." open.
   SELECT 4, consumer, 'running an old handler', NULL, seen_at, 'The edit has errors or needs a migration. See the output of the local run.'
   FROM consumer
@@ -63,6 +61,10 @@ detailed (step, name, state, count, since, error, detail) AS (
   UNION ALL
   SELECT step, name, 'held', CAST(NULL AS bigint), held_at, why, advice
   FROM twinbox_hold, LATERAL (SELECT 2, CAST(:topic AS text) UNION ALL SELECT 4, consumer FROM consumer WHERE consumer <> ALL (released)) AS part (step, name)
+  UNION ALL
+  SELECT 4, consumer, CASE WHEN is_running THEN 'running' ELSE 'not running' END, NULL, seen_at, NULL,
+         (SELECT 'A pause stops the work, but the processes keep running.' FROM twinbox_pause_status WHERE is_running AND part = 'consume' AND name = consumer)
+  FROM consumer, LATERAL (SELECT seen_at > now() - interval '1 minute') AS process (is_running)
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
   UNION ALL

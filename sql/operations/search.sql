@@ -81,6 +81,7 @@ SELECT coalesce(event_key, event_id) AS name, type,
                       || ' under a new event_key, then run accept-changed.', event_key)
         FROM changed WHERE id = n.event) AS changed,
        (SELECT true FROM transactional_inbox_call WHERE consumer = n.consumer AND idempotency_key = n.key AND at_most_once) AS at_most_once,
+       (twinbox_event_name(twinbox_uuid(waits_for), NULL)).event_key AS waits_for_event_key,
        n.rows_without_limit
 FROM newest AS n
 CROSS JOIN coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event_id

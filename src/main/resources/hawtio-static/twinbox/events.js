@@ -89,7 +89,7 @@ function Progress({ row, isHere }) {
         row.last_failed_at ? step(row.attempts ? `Tried ${times}` : 'Tried', row.last_failed_at, trouble ?? 'info')
           : row.waits_for ? step('Held back', null, 'warning') : step('Tried', row.applied_at),
         row.discarded_at ? step('Discarded', row.discarded_at, 'info') : step('Applied', row.applied_at)),
-      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for), ', an earlier event with the same ordering key.'),
+      row.waits_for && h('p', null, 'Waits for ', eventLink(row.waits_for, row.waits_for_event_key ?? row.waits_for), ', an earlier event with the same ordering key.'),
       row.error && h('pre', null, row.error),
       row.next_attempt_at && h('p', null, `The next attempt is at ${utc(row.next_attempt_at)}.`),
       row.call_state && h('p', null, `The state of its call: ${row.call_state}.`, row.idempotency_key && !row.at_most_once

@@ -281,12 +281,7 @@ final class OperationCommand implements Callable<Integer> {
 
   private void print(Result result, boolean commit, PrintWriter out, PrintWriter err) {
     StateName.of(file).forEach(name -> result.rows().forEach(name::applyTo));
-    // --json keeps the variable, which scripts pass to env.
-    for (Map<String, Object> row : result.rows()) {
-      if (row.get("repair_with") instanceof String variable) {
-        row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
-      }
-    }
+    result.rows().forEach(this::adaptForPeople);
     List<String> omitted = List.of();
     Object requested = result.rows().isEmpty() ? null : result.rows().get(0).get("requested");
     if (file.isBuiltIn() && requested instanceof Number count) {
@@ -302,6 +297,27 @@ final class OperationCommand implements Callable<Integer> {
           "",
           "No room for %s. --json shows all columns.".formatted(String.join(", ", omitted)),
           2);
+    }
+  }
+
+  /** Only the table gets these values, because scripts depend on those that --json prints. */
+  private void adaptForPeople(Map<String, Object> row) {
+    if (row.get("repair_with") instanceof String variable) {
+      row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
+    }
+    if (!file.isBuiltIn()) {
+      return;
+    }
+    // Without --ids, a repair covers only dead letters.
+    if (file.name().equals("failures") && "failing".equals(row.get("state"))) {
+      String consumer = row.get("repair_with") instanceof String option ? " " + option : "";
+      row.put(
+          "advice",
+          "%s Run the repair with --ids=%s%s"
+              .formatted(row.get("advice"), row.get("group"), consumer));
+    }
+    if (row.remove("waits_for_event_key") instanceof String eventKey) {
+      row.put("waits_for", eventKey);
     }
   }
 

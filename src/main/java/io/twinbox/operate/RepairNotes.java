@@ -4,6 +4,7 @@ import io.twinbox.database.SqlResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +21,10 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
+
+  private static final Set<String> FOR_DEAD_LETTERS = Set.of("inbox-replay", "call-repeat");
+  private static final String ONLY_DEAD_LETTERS =
+      " Without --ids, this repair covers only dead letters. For messages that are still failing, run failures, and pass their group as --ids.";
 
   static String groupsIn(Map<String, String> arguments) {
     String ids = arguments.get("id") + "," + arguments.get("ids");
@@ -76,8 +81,11 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
                 .formatted(subject),
             true)
         : note(
-            "Nothing in the topic '%s' or for the consumer '%s' matches these options."
-                .formatted(parameters.getValue("topic"), parameters.getValue("consumer")),
+            "Nothing in the topic '%s' or for the consumer '%s' matches these options.%s"
+                .formatted(
+                    parameters.getValue("topic"),
+                    parameters.getValue("consumer"),
+                    FOR_DEAD_LETTERS.contains(repair) ? ONLY_DEAD_LETTERS : ""),
             false);
   }
 

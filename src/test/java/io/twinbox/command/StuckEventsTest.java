@@ -96,6 +96,34 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
+  void theAdviceForFailingMessagesHasTheOptionsThatAReplayNeeds() {
+    jdbc.execute(
+        """
+        DELETE FROM transactional_inbox_dead_letter WHERE id > 3;
+        UPDATE transactional_inbox_dead_letter SET consumer = 'mail', failures = 1, due_at = now() + interval '1 minute'
+        """);
+    run("inbox-replay", "--consumer=mail", "--reason=why");
+    assertThat(err.toString()).contains("Without --ids", "run failures");
+
+    run("failures");
+    String options =
+        out.toString().replaceAll("\\s+", " ").replaceFirst(".*with (--ids=\\S+ \\S+).*", "$1");
+
+    assertThat(repair("inbox-replay " + options)).contains("3 messages will be tried again.");
+  }
+
+  @Test
+  void theOverviewExplainsWhyAPausedConsumerIsAlsoRunning() throws IOException {
+    jdbc.execute("INSERT INTO transactional_inbox_consumer VALUES ('ledger', 'a', now())");
+    assertThat(rows("overview", "state", "detail")).contains("running null");
+
+    repair("pause --part=consume");
+
+    assertThat(rows("overview", "state", "detail"))
+        .anyMatch(row -> row.startsWith("running A pause"));
+  }
+
+  @Test
   void theDeadLetterListFitsTheTerminalWidthAndSaysWhenRowsAreOmitted() {
     jdbc.execute(
         "UPDATE transactional_inbox_dead_letter SET reason = reason || E'\\x1b[2J' WHERE id = 1");
@@ -201,6 +229,8 @@ class StuckEventsTest extends CommandTestBase {
             id(182) + " mail applied null",
             id(290) + " ledger held back " + id(182),
             id(290) + " mail not received null");
+    run("search", "--for=E-290");
+    assertThat(out.toString()).containsPattern("held back +E-182 ");
     for (String id : List.of("E-182", "182", id(182))) {
       assertThat(rows("search --for=" + id, "event")).containsExactly(id(182), id(182));
     }
