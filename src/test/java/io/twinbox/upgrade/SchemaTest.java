@@ -80,7 +80,14 @@ class SchemaTest extends TwinboxTest {
             entry("V45__errors_that_a_restore_quotes.sql", -232678474),
             entry("V46__advice_about_pauses.sql", 1771334432),
             entry("V47__previews_and_scheduled_events.sql", -1396743999),
-            entry("V48__rehearse_scheduled_events.sql", 1031819445));
+            entry("V48__rehearse_scheduled_events.sql", 1031819445),
+            entry("V49__renames_and_due_times.sql", -1983335841),
+            entry("V50__settings_of_calls_and_end_of_doubt.sql", 1832379984),
+            entry("V51__advice_about_paused_hosts.sql", 1697757404),
+            entry("V52__schedules.sql", 107161076),
+            entry("V53__event_keys.sql", 2003577939),
+            entry("V54__cancel_and_search.sql", 1520470908),
+            entry("V55__readable_functions.sql", 1171323234));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
