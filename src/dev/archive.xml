@@ -48,8 +48,10 @@
     <tar destfile="${build}/twinbox-${version}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${home}" prefix="twinbox-${version}" includes="bin/twinbox" filemode="755"/>
       <tarfileset dir="${home}" prefix="twinbox-${version}" excludes="bin/twinbox"/>
-      <!-- Errors name pages of the manual -->
-      <tarfileset dir="." prefix="twinbox-${version}" includes="*.md,LICENSE*,docs/**"/>
+      <!-- Errors name pages of the manual, and the manual links to examples, manifests and source files -->
+      <tarfileset dir="." prefix="twinbox-${version}" includes="*.md,LICENSE*,docs/**,deploy/**,examples/**,k8s/**,sql/**,src/**,topics/**"
+                  excludes="**/.terraform/**,**/*.tfstate*,**/*.tfvars,**/*.env,deploy/provision.sh"/>
+      <tarfileset dir="." prefix="twinbox-${version}" includes="deploy/provision.sh" filemode="755"/>
     </tar>
   </target>
 </project>

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,19 @@ class ArchiveIT {
         ln -s '../my tools/bin/twinbox' bin/twinbox
         """
             .formatted(Shell.quote(archive)));
+  }
+
+  @Test
+  void theManualLinksOnlyToFilesInTheArchive() throws IOException {
+    Pattern link = Pattern.compile("]\\((?!https?:)([^)#]+)");
+    Path top = home.resolve("my tools");
+    try (Stream<Path> docs = Files.list(top.resolve("docs"))) {
+      for (Path page : docs.filter(Files::isRegularFile).toList()) {
+        link.matcher(Files.readString(page))
+            .results()
+            .forEach(target -> assertThat(page.resolveSibling(target.group(1))).exists());
+      }
+    }
   }
 
   @Test
