@@ -57,7 +57,7 @@ public record Finding(
 
   @Override
   public String toString() {
-    String place = file.isEmpty() ? "" : file + ":" + Math.max(1, line) + ": ";
-    return "%s%s. %s".formatted(place, problem, remedy);
+    String place = line > 0 ? file + ":" + line : file;
+    return "%s%s. %s".formatted(file.isEmpty() ? "" : place + ": ", problem, remedy);
   }
 }

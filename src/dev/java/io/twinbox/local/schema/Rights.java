@@ -218,7 +218,7 @@ final class Rights {
         warnings.accept(
             new Finding(
                 file.toString(),
-                1,
+                0,
                 "%s needs permissions that production lacks".formatted(who),
                 added.stream().anyMatch(Right::isRepair)
                     ? NO_REPAIRS

@@ -47,7 +47,7 @@ class RightsTest extends ProjectWithSchema {
     String missing = grants + " TO :\"consumer\";";
     String remedy = " needs permissions that production lacks. Add: " + missing + "\n";
 
-    assertThat(run(0, "check")).contains("warning: business-grants.sql:1: store.sql:1" + remedy);
+    assertThat(run(0, "check")).contains("warning: business-grants.sql: store.sql:1" + remedy);
     assertThat(run(0, "test"))
         .contains("the test at a.test.yaml:1" + remedy)
         .endsWith("1 passed\n");
