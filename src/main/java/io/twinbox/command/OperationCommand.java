@@ -298,6 +298,9 @@ final class OperationCommand implements Callable<Integer> {
           "No room for %s. --json shows all columns.".formatted(String.join(", ", omitted)),
           2);
     }
+    if (file.isBuiltIn() && file.name().equals("failures")) {
+      suggestReplay(result.rows(), err);
+    }
   }
 
   /** Only the table gets these values, because scripts depend on those that --json prints. */
@@ -305,20 +308,24 @@ final class OperationCommand implements Callable<Integer> {
     if (row.get("repair_with") instanceof String variable) {
       row.put("repair_with", variable.replace("TWINBOX_CONSUMER=", "--consumer="));
     }
-    if (!file.isBuiltIn()) {
-      return;
-    }
-    // Without --ids, a repair covers only dead letters.
-    if (file.name().equals("failures") && "failing".equals(row.get("state"))) {
-      String consumer = row.get("repair_with") instanceof String option ? " " + option : "";
-      row.put(
-          "advice",
-          "%s Run the repair with --ids=%s%s"
-              .formatted(row.get("advice"), row.get("group"), consumer));
-    }
-    if (row.remove("waits_for_event_key") instanceof String eventKey) {
+    if (file.isBuiltIn() && row.remove("waits_for_event_key") instanceof String eventKey) {
       row.put("waits_for", eventKey);
     }
+  }
+
+  /** Prints the whole command, because a replay without --ids covers only dead letters. */
+  private void suggestReplay(List<Map<String, Object>> groups, PrintWriter err) {
+    groups.stream()
+        .filter(group -> "failing".equals(group.get("state")))
+        .filter(group -> String.valueOf(group.get("repairs")).startsWith("inbox-replay"))
+        .findFirst()
+        .ifPresent(
+            group ->
+                err.printf(
+                    "To retry a group of failing messages now, pass its id. For example:%n  %s inbox-replay %s --ids=%s --reason=WHY --yes%n",
+                    Shell.inSameFolder(environment),
+                    Shell.quote("--consumer=" + group.get("name")),
+                    group.get("group")));
   }
 
   /** Returns the outcome of a repair when nothing is pending any more, or the time is up. */

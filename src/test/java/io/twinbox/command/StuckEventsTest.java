@@ -96,7 +96,7 @@ class StuckEventsTest extends CommandTestBase {
   }
 
   @Test
-  void theAdviceForFailingMessagesHasTheOptionsThatAReplayNeeds() {
+  void theAdviceForFailingMessagesHasACommandThatReplaysThem() {
     jdbc.execute(
         """
         DELETE FROM transactional_inbox_dead_letter WHERE id > 3;
@@ -106,10 +106,10 @@ class StuckEventsTest extends CommandTestBase {
     assertThat(err.toString()).contains("Without --ids", "run failures");
 
     run("failures");
-    String options =
-        out.toString().replaceAll("\\s+", " ").replaceFirst(".*with (--ids=\\S+ \\S+).*", "$1");
+    String command = err.toString().replaceFirst("(?s).*(inbox-replay .* --yes).*", "$1");
 
-    assertThat(repair("inbox-replay " + options)).contains("3 messages will be tried again.");
+    assertThat(run(command.split(" "))).isZero();
+    assertThat(out.toString()).contains("3 messages will be tried again.");
   }
 
   @Test
