@@ -155,6 +155,10 @@ class ServeProcessTest {
     TwinboxProcess restored = serve("").ready();
     eventually().until(() -> restored.output().contains("inbox payments: on hold"));
     services.order(lost, orders);
+    // The hold cannot end until the query has run again, which it does at the next full minute.
+    String runSinceHold =
+        "produce_run, twinbox_hold WHERE started_at > held_at AND finished_at IS NOT NULL AND error IS NULL";
+    eventually().until(() -> services.count(runSinceHold) > 0);
     twinbox("restore", "--reason=INC-7", "--yes");
     for (String consumer : List.of("payments", "mail")) {
       eventually()
