@@ -122,7 +122,7 @@ public final class Edition {
   private static Optional<Finding> unlessSet(
       boolean isNeeded, Environment settings, String problem, String remedy, String... names) {
     return isNeeded && Stream.of(names).noneMatch(name -> isSet(settings, name))
-        ? Optional.of(note(settings, problem, remedy))
+        ? Optional.of(note(settings, names[0] + " is not set. " + problem, remedy))
         : Optional.empty();
   }
 

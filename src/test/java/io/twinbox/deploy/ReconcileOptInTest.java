@@ -92,6 +92,13 @@ class ReconcileOptInTest {
     assertThat(check()).singleElement().asString().startsWith("No job here runs reconcile");
   }
 
+  @Test
+  void aMissingSubscriptionNameIsNotBlamedOnTerraform() throws IOException {
+    ShopCopy.edit(billing.resolve("topic.properties"), "subscription.name=", "# ");
+
+    assertThat(check()).singleElement().asString().startsWith("subscription.name is not set");
+  }
+
   private List<String> check() {
     List<Finding> findings = new ArrayList<>();
     findings.addAll(new TwinboxDev().checkDeployment(billing, findings::add));

@@ -179,7 +179,15 @@ public final class DeploymentCheck {
     } else if (runs("consume")
         && !name.equals(subscription)
         && !has(terraform, entry + "[^}]*\"" + Pattern.quote(subscription) + "\"")) {
-      missing = "subscription = \"%s\" for %s".formatted(subscription, name);
+      if (!subscription.isEmpty()) {
+        missing = "subscription = \"%s\" for %s".formatted(subscription, name);
+      } else if (Files.exists(file)) {
+        warnings.accept(
+            finding(
+                folder.resolve("topic.properties"),
+                "subscription.name is not set, and a consumer does not start without it",
+                "Set it to the name of this consumer's Pub/Sub subscription."));
+      }
     } else if (reconciles() && !readsBigQuery && !hasAccount && !isServed) {
       missing = "reconcile = true for " + name;
     } else if (reconciles() && readsBigQuery && !hasDatasets) {
