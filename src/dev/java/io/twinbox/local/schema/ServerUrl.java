@@ -44,6 +44,13 @@ record ServerUrl(String address, String database, String parameters) {
         parameters);
   }
 
+  /** Returns a URL for psql that is safe to print: it has the user, but not the password. */
+  String psqlUrl(String otherDatabase) {
+    String user = parameters.replaceFirst("(?s).*[?&]user=([^&]*).*", "$1");
+    return address.replace("jdbc:postgresql://", "postgresql://" + user.replace("@", "%40") + "@")
+        + otherDatabase;
+  }
+
   private static String parameter(String name, String value) {
     return value == null ? "" : name + value + "&";
   }

@@ -25,8 +25,7 @@ public final class ThrowawayServer implements AutoCloseable {
    */
   private final String id = "twinbox_throwaway_" + UUID.randomUUID().toString().substring(24);
 
-  private final String address;
-  private final String parameters;
+  private final ServerUrl server;
   private final boolean isShared;
   private final JdbcTemplate admin;
   private final Connection livenessConnection;
@@ -40,10 +39,8 @@ public final class ThrowawayServer implements AutoCloseable {
    * @param isShared true for a team's development server, and false for a temporary server
    */
   public ThrowawayServer(String url, boolean isShared) {
-    ServerUrl server = ServerUrl.parse(url, "--dev-server");
+    server = ServerUrl.parse(url, "--dev-server");
     this.isShared = isShared;
-    address = server.address();
-    parameters = server.parameters();
     String first = server.database().isEmpty() ? "postgres" : server.database();
     admin = new JdbcTemplate(dataSource(first));
     try {
@@ -51,7 +48,8 @@ public final class ThrowawayServer implements AutoCloseable {
     } catch (SQLException e) {
       // Do not chain the cause, which would trigger misleading advice about SPRING_DATASOURCE_URL.
       throw new IllegalStateException(
-          "Cannot connect to the --dev-server: " + Causes.describe(e).replace(parameters, ""));
+          "Cannot connect to the --dev-server: "
+              + Causes.describe(e).replace(server.parameters(), ""));
     }
   }
 
@@ -61,11 +59,11 @@ public final class ThrowawayServer implements AutoCloseable {
 
   /** Returns a JDBC URL that includes the login. */
   public String url(String database) {
-    return address + database + parameters;
+    return server.address() + database + server.parameters();
   }
 
   public String psqlUrl(String database) {
-    return address.replace("jdbc:", "") + database;
+    return server.psqlUrl(database);
   }
 
   DataSource dataSource(String database) {
