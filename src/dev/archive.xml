@@ -51,6 +51,7 @@
       <!-- Errors name pages of the manual, and the manual links to examples, manifests and source files -->
       <tarfileset dir="." prefix="twinbox-${version}" includes="*.md,LICENSE*,docs/**,deploy/**,examples/**,k8s/**,sql/**,src/**,topics/**"
                   excludes="**/.terraform/**,**/*.tfstate*,**/*.tfvars,**/*.env,deploy/provision.sh"/>
+      <tarfileset dir="." prefix="twinbox-${version}" includes="mkdocs.yml,.ci/release,.github/workflows/release.yaml"/>
       <tarfileset dir="." prefix="twinbox-${version}" includes="deploy/provision.sh" filemode="755"/>
     </tar>
   </target>

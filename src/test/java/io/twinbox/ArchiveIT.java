@@ -39,8 +39,8 @@ class ArchiveIT {
   void theManualLinksOnlyToFilesInTheArchive() throws IOException {
     Pattern link = Pattern.compile("]\\((?!https?:)([^)#]+)");
     Path top = home.resolve("my tools");
-    try (Stream<Path> docs = Files.list(top.resolve("docs"))) {
-      for (Path page : docs.filter(Files::isRegularFile).toList()) {
+    try (Stream<Path> files = Files.walk(top, 2)) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
         link.matcher(Files.readString(page))
             .results()
             .forEach(target -> assertThat(page.resolveSibling(target.group(1))).exists());
