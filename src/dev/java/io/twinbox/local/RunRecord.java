@@ -153,7 +153,7 @@ public final class RunRecord implements AutoCloseable {
     Path project = Folders.project(dir).orElse(Folders.absolute(dir));
     if (runs.isEmpty()) {
       throw new IllegalArgumentException(
-          "%s is not running. Start the command run there, in another terminal.%s"
+          "%s is not running as a local run. Start the command run there, in another terminal.%s"
               .formatted(project, all.isEmpty() ? "" : " Other projects are:" + list(all)));
     }
     if (runs.size() > 1) {

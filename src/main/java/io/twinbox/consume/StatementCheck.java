@@ -65,7 +65,7 @@ class StatementCheck implements HealthIndicator {
       String misfits = jdbc.execute(check);
       return misfits.isEmpty()
           ? ""
-          : "This process takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do. If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.\n"
+          : "This consumer takes no messages and is not ready, because its statements do not fit the database. It starts automatically once they do. If the statements work despite this check, for example because a function changes the role, set twinbox.consume.check-statements=false.\n"
               + misfits;
     } catch (DataAccessException e) {
       return "This process is not ready, because it cannot check its statements: "
