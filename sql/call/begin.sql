@@ -7,7 +7,7 @@ WITH attempt AS MATERIALIZED (
          -- Also check the setting repeat-call=0s (never repeat a call), because this statement cannot see the value that call_begin has just
          -- written to at_most_once.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
-         final_error, partly_done, call_doubt_reason(doubt) AS doubt
+         final_error, partly_done, open_calls > 0 AS is_repeat, call_doubt_reason(doubt) AS doubt
   FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))
   LEFT JOIN transactional_inbox_call ON consumer = :consumer AND idempotency_key = :key
   -- PostgreSQL evaluates this condition first, so call_begin does not run while the database is on hold.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.apache.camel.CamelContext;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -14,7 +15,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * The stricter rules that a topic or consumer opts into with twinbox.edition. Edition 0.7 requires
- * explicit values for settings that can cost money. Edition 0.9 turns several silent mistakes into
+ * explicit values for settings that can cost money. Editions 0.9 and 0.10 turn silent mistakes into
  * errors. With an earlier edition, a violation is only reported as a note.
  */
 public final class Edition {
@@ -23,6 +24,10 @@ public final class Edition {
 
   public static final String V0_7 = "0.7";
   public static final String V0_9 = "0.9";
+  public static final String V0_10 = "0.10";
+
+  /** The editions after the default, oldest first. As text, 0.10 would sort before 0.9. */
+  private static final List<String> ORDER = List.of(V0_7, V0_9, V0_10);
 
   /** The setting in which {@code twinbox run} passes the URL of its mock external service. */
   public static final String STAND_IN = "local-run.stand-in";
@@ -50,11 +55,28 @@ public final class Edition {
 
   /**
    * Returns whether the topic or consumer has opted into the stricter rules of the given edition.
-   * No environment variable or option can undo twinbox.edition=0.9 in a properties file.
+   * No environment variable or option can lower an edition of 0.9 or later in a properties file.
    */
   public static boolean includes(Environment settings, String edition) {
-    return List.of(edition, V0_9).contains(settings.getProperty(SETTING, ""))
-        || TopicSettings.inFiles(settings, SETTING).equals(Optional.of(V0_9));
+    return includes(settings.getProperty(SETTING, ""), edition)
+        || TopicSettings.inFiles(settings, SETTING)
+            .filter(inFile -> includes(inFile, V0_9) && includes(inFile, edition))
+            .isPresent();
+  }
+
+  /** Returns whether the folder whose routes this context runs has opted into the given edition. */
+  public static boolean includes(CamelContext camel, String edition) {
+    return includes(camel.getGlobalOptions().getOrDefault(SETTING, ""), edition);
+  }
+
+  private static boolean includes(String chosen, String edition) {
+    return ORDER.indexOf(chosen) >= ORDER.indexOf(edition);
+  }
+
+  public static void addTo(CamelContext camel, Environment settings) {
+    ORDER.stream()
+        .filter(edition -> includes(settings, edition))
+        .forEach(edition -> camel.getGlobalOptions().put(SETTING, edition));
   }
 
   /** Returns whether settings that guard against costs are mandatory. Local runs are exempt. */

@@ -19,7 +19,8 @@ import org.springframework.validation.annotation.Validated;
 public record TwinboxProperties(
     @NotNull List<String> routes,
     @NotNull Path topicDir,
-    @NotNull @Pattern(regexp = "0\\.[679]", message = "must be 0.6, 0.7 or 0.9") String edition,
+    @NotNull @Pattern(regexp = "0\\.([679]|10)", message = "must be 0.6, 0.7, 0.9 or 0.10")
+        String edition,
     @NotNull @Pattern(regexp = "run|wait|only", message = "must be run, wait or only")
         String migrations,
     @NotNull Duration migrationsWait,

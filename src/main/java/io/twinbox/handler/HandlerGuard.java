@@ -69,6 +69,7 @@ class HandlerGuard {
         new EndpointCheck(
             kind, camel, entries, dataSource, database, findings, warnings, statements);
     StepCheck steps = new StepCheck(camel, endpoints, findings);
+    ExpressionCheck expressions = new ExpressionCheck(camel, Steps.of(routes), findings, warnings);
     for (RouteDefinition route : routes) {
       check(route, camel, findings);
       for (ProcessorDefinition<?> step : Steps.withNested(route.getOutputs())) {
@@ -78,6 +79,7 @@ class HandlerGuard {
           new TemplateFiles(camel, step, warnings).inline();
           secrets.checkExpressions(kind);
           steps.check(step);
+          expressions.check(step);
           StepCheck.configure(step);
         } catch (StartupException e) {
           findings.addAll(e.findings());
@@ -87,6 +89,7 @@ class HandlerGuard {
         }
       }
     }
+    statements.forEach(expressions::check);
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
     }

@@ -332,7 +332,7 @@ public record Statement(
     }
   }
 
-  private Finding at(int position, String problem, String remedy) {
+  Finding at(int position, String problem, String remedy) {
     return new Finding(file, inline ? firstLine : text.line(position), problem, remedy);
   }
 }

@@ -1,10 +1,12 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Edition;
 import io.twinbox.config.Secrets;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.UriPath;
 import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.camel.VariableNames;
 import io.twinbox.handler.request.HttpSteps;
 import java.io.File;
 import javax.sql.DataSource;
@@ -69,7 +71,9 @@ public final class TopicCamel {
   }
 
   static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
+    Edition.addTo(camel, settings);
     Secrets.addTo(camel, settings);
+    VariableNames.allowColons(camel);
     // Record source locations, so that errors in routes written in Java have line numbers.
     camel.setSourceLocationEnabled(true);
     Jars.addTo(camel, TopicSettings.folder(settings));

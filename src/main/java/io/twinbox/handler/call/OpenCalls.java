@@ -59,6 +59,7 @@ class OpenCalls {
    * @param finalError the error that has left an at-most-once call to an operator, or null
    * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the saved lookup results of earlier attempts as JSON, or null
+   * @param isRepeat whether there is an open attempt
    * @param doubt why the call is in doubt after a restore, or null
    */
   record CallRecord(
@@ -75,6 +76,7 @@ class OpenCalls {
       String finalError,
       boolean partlyDone,
       String keptRows,
+      boolean isRepeat,
       String doubt) {}
 
   /** Records the start of a call. Returns null if it must not be made, as for a duplicate. */
@@ -106,6 +108,7 @@ class OpenCalls {
                     row.getString("final_error"),
                     row.getBoolean("partly_done"),
                     row.getString("kept_rows"),
+                    row.getBoolean("is_repeat"),
                     row.getString("doubt")))
         .optional()
         .orElse(null);
@@ -122,6 +125,11 @@ class OpenCalls {
       @Override
       public String kept() {
         return Objects.requireNonNullElse(attempt.keptRows(), "{}");
+      }
+
+      @Override
+      public boolean isRepeat() {
+        return attempt.isRepeat();
       }
 
       @Override

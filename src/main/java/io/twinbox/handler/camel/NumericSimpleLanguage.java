@@ -3,11 +3,14 @@ package io.twinbox.handler.camel;
 import com.google.common.base.CharMatcher;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.template.Html;
+import io.twinbox.handler.template.Names;
 import io.twinbox.handler.template.SimpleFunctions;
 import io.twinbox.handler.template.Template;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +22,11 @@ import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.language.simple.SimpleLanguage;
 import org.apache.camel.language.simple.SimplePredicateParser;
 import org.apache.camel.language.simple.ast.BinaryExpression;
+import org.apache.camel.language.simple.ast.LiteralNode;
 import org.apache.camel.language.simple.ast.NumericExpression;
+import org.apache.camel.language.simple.ast.SimpleFunctionEnd;
+import org.apache.camel.language.simple.ast.SimpleFunctionStart;
+import org.apache.camel.language.simple.ast.SimpleNode;
 import org.apache.camel.language.simple.types.BinaryOperatorType;
 import org.apache.camel.language.simple.types.SimpleToken;
 import org.apache.camel.support.ExpressionAdapter;
@@ -77,7 +84,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   }
 
   @Override
-  public Expression createExpression(String text) {
+  public Expression createExpression(String written) {
+    String text = Names.confine(written);
     Brackets.requirePairs(getCamelContext(), text);
     requireDecimals(text);
     String expression = isStaticResource(text) ? loadResource(text) : text;
@@ -96,7 +104,8 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
   }
 
   @Override
-  public Predicate createPredicate(String text) {
+  public Predicate createPredicate(String written) {
+    String text = Names.confine(written);
     Brackets.requirePairs(getCamelContext(), text);
     requireDecimals(text);
     if (isDynamicResource(text)) {
@@ -117,6 +126,31 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       super.parseTokensAndCreateNodes();
       nodes.replaceAll(
           node -> node instanceof BinaryExpression ? new Comparison(node.getToken()) : node);
+      removeQuotesInFunctions();
+    }
+
+    /**
+     * Camel would paste the quoted value of <code>${concat(${a},'${b}')}</code> into the function's
+     * text, without the quotes, and then run that text. An unquoted value is passed as a value.
+     */
+    private void removeQuotesInFunctions() {
+      List<SimpleNode> quotes = new ArrayList<>();
+      int depth = 0;
+      for (SimpleNode node : List.copyOf(nodes)) {
+        if (node instanceof SimpleFunctionStart) {
+          depth++;
+        } else if (node instanceof SimpleFunctionEnd && --depth == 0) {
+          // Leave a quote without a partner, which Camel reports.
+          nodes.removeAll(quotes.size() % 2 == 0 ? quotes : List.of());
+          quotes.clear();
+        } else if (depth > 0 && isQuote(node)) {
+          quotes.add(node);
+        }
+      }
+    }
+
+    private static boolean isQuote(SimpleNode node) {
+      return !(node instanceof LiteralNode) && node.getToken().getText().matches("['\"]");
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.camel.CamelContext;
 import org.apache.camel.component.language.LanguageEndpoint;
 import org.apache.camel.model.CatchDefinition;
@@ -120,6 +121,16 @@ public final class Steps {
 
   public static String text(ExpressionDefinition value) {
     return value == null || value.getExpression() == null ? "" : value.getExpression().strip();
+  }
+
+  /** Returns an expression in Simple's notation, or empty for a language such as XPath. */
+  public static Optional<String> asSimple(ExpressionDefinition value) {
+    return switch (value == null ? "" : value.getLanguage()) {
+      case "simple", "constant" -> Optional.of(text(value));
+      case "header", "variable", "exchangeProperty" ->
+          Optional.of("${%s.%s}".formatted(value.getLanguage(), text(value)));
+      default -> Optional.empty();
+    };
   }
 
   public static String constant(ExpressionDefinition expression) {

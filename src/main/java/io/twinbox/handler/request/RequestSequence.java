@@ -4,6 +4,7 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
+import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,10 @@ public final class RequestSequence {
   private static final String OWN_CLIENT =
       "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
           + " client might repeat it, and would not get the header";
+
+  private static final String OTHER_KEY =
+      "The call's outcome is unknown, and it is not repeated: its idempotency key is built from a text with {{, which"
+          + " Twinbox 0.9.0 and earlier could replace with a setting. Look at the service, then run call-answer or call-never-made";
 
   private final String key;
   private final boolean maybeBusy;
@@ -169,6 +174,9 @@ public final class RequestSequence {
           new IllegalArgumentException(
               "The request was not sent, because the field %1$s is missing. Correct its name, or write ${optional(%1$s)} if it may be missing"
                   .formatted(missing)));
+    }
+    if (database.isRepeat() && Texts.of(exchange).keyMayDiffer()) {
+      throw failLocally(new RetryException(Retry.NEVER, OTHER_KEY));
     }
     throttle.awaitSlot();
     hasRequested = true;

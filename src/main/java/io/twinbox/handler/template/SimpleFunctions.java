@@ -24,7 +24,7 @@ import org.apache.camel.util.StringQuoteHelper;
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
-  private static final String NAMES = "(map|list|minorUnits|html|optional)\\(";
+  private static final String NAMES = "(map|list|minorUnits|html|optional|" + Names.PART + ")\\(";
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
@@ -81,6 +81,10 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     }
     if (name.equals("optional")) {
       return optional(String.join(",", arguments));
+    }
+    if (name.equals(Names.PART)) {
+      Expression value = argument(String.join(",", arguments));
+      return Texts.wrap(value, exchange -> Names.asPart(value.evaluate(exchange, String.class)));
     }
     if (name.equals("map")) {
       if (arguments.length % 2 != 0) {

@@ -37,6 +37,7 @@ public final class Texts {
 
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
   private boolean buildsKey;
+  private boolean keyMayDiffer;
   private boolean requiresFields;
   private String missingField;
 
@@ -137,6 +138,17 @@ public final class Texts {
 
   boolean buildsKey() {
     return buildsKey;
+  }
+
+  /** Marks a value in which Twinbox 0.9.0 and earlier would have replaced {{name}}. */
+  public Object differsFromOlderVersions(Object value) {
+    keyMayDiffer |= buildsKey;
+    return value;
+  }
+
+  /** Returns whether an older version may have built another idempotency key for this message. */
+  public boolean keyMayDiffer() {
+    return keyMayDiffer;
   }
 
   boolean isJson(Object value) {

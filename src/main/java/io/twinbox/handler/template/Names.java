@@ -1,0 +1,58 @@
+package io.twinbox.handler.template;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps a value inside the name of a setting or a file, as in <code>
+ * ${properties:price.${body[plan]}}</code>. Camel would read the value's braces as another setting,
+ * its colon as a default, and its dots as the parent folder.
+ */
+public final class Names {
+
+  public static final String START = "\\$(?:simple)?\\{";
+
+  /** Matches one <code>${…}</code> of Camel's Simple language, with those that are nested in it. */
+  public static final String FUNCTION = function(5);
+
+  /** Matches the start of a function that reads from the message. */
+  public static final String DATA =
+      START + "(?:\\w+:)?(?:\\w*[bB]ody|header|variable|exchange|in\\.)";
+
+  /** The internal function that {@link #confine} puts around each value. */
+  static final String PART = "namePart";
+
+  private static final Pattern NAME =
+      Pattern.compile(
+          "%1$sproperties(?:Exist)?:(?:%2$s|[^{}:])*+|(?:%1$sload\\(|^resource:)(?:%2$s|[^{}])*+"
+              .formatted(START, FUNCTION));
+  private static final Pattern VALUE = Pattern.compile("(?!^)" + FUNCTION);
+  private static final Pattern READS_MESSAGE = Pattern.compile(DATA);
+  private static final Pattern SYNTAX = Pattern.compile("[{}:?%\\\\]|\\.\\.|@@|^!");
+
+  private Names() {}
+
+  private static String function(int depth) {
+    return START + "(?:" + (depth == 0 ? "" : function(depth - 1) + "|") + "[^{}])*+}";
+  }
+
+  /** Rewrites an expression, so that each value in a name passes through {@link #asPart}. */
+  public static String confine(String expression) {
+    return NAME.matcher(expression)
+        .replaceAll(
+            name ->
+                Matcher.quoteReplacement(
+                    VALUE
+                        .matcher(name.group())
+                        .replaceAll(
+                            value ->
+                                READS_MESSAGE.matcher(value.group()).find()
+                                    ? "\\${" + PART + "($0)}"
+                                    : "$0")));
+  }
+
+  /** Replaces the signs that have a meaning in a name, so that no setting or file is found. */
+  static String asPart(String value) {
+    return value == null ? null : SYNTAX.matcher(value).replaceAll("\uFFFD");
+  }
+}

@@ -1,0 +1,121 @@
+package io.twinbox.handler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.StrictMode;
+import io.twinbox.testing.Handlers;
+import io.twinbox.testing.TwinboxTest;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.camel.Exchange;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.env.MockEnvironment;
+
+class ExpressionCheckTest {
+
+  @AutoClose
+  private static final Handlers HANDLERS =
+      new Handlers(new MockEnvironment(), TwinboxTest.dataSource(TwinboxTest.createDatabase()));
+
+  private static final Map<String, Object> PAYLOAD =
+      Map.of("id", "INV-17", "total", new BigDecimal("100.75"), "rate", 0, "tags", "a|b");
+
+  @TempDir Path dir;
+
+  private List<Finding> check(String step) {
+    StrictMode.turnOn(HANDLERS.camel);
+    return HANDLERS.load(dir, "- " + step);
+  }
+
+  private static String result() {
+    Exchange result = HANDLERS.run(PAYLOAD, Map.of("type", "refund"));
+    return result.isFailed() ? "fails" : String.valueOf(result.getMessage().getBody());
+  }
+
+  private static String setBody(String expression) {
+    return "setBody: {simple: \"%s\"}".formatted(expression);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ${header.type == 'refund'} ; null ; Close the braces ; ${iif(${header.type} == 'refund',true,false)} ; true
+          ${variable.total * 100} ; null ; minorUnits ; ${minorUnits(${body[total]}, EUR)} ; 10075
+          ${body[total]} * 100 ; 100.75 * 100 ; minorUnits ; ${body[total]} * 100 pieces ; 100.75 * 100 pieces
+          ${replace('-', '', ${body[id]})} ; ` INV 17` ; spaces ; ${replace('-','',${body[id]})} ; INV17
+          ${substringAfter(${body[id]}, '-')} ; null ; spaces ; ${substringAfter(${body[id]},'-')} ; 17
+          ${contains(${body[id]}, 'INV')} ; false ; spaces ; ${contains(${body[id]},'INV')} ; true
+          ${body[rate]} ?: 19 ; 19 ; iif ; ${iif(${body[rate]} != null,${body[rate]},19)} ; 0
+          ${iif(${body[rate]} == 0 || ${body[id]} == 'x' && ${body[id]} == 'y',a,b)} ; b ; B && C || A ; ${iif(${body[id]} == 'x' && ${body[id]} == 'y' || ${body[rate]} == 0,a,b)} ; a
+          ${iif(${body[total]} > 0,'charge','refund')} ; 'charge' ; Leave them out ; ${iif(${body[total]} > 0,charge,refund)} ; charge
+          ${long:body[total]} ; 100 ; rejects decimals ; ${minorUnits(${body[total]}, 0)} ; fails
+          ${convertTo(${body[total]},int)} ; 100 ; rejects decimals ; ${long:val(3)} ; 3
+          ${${body[total]} > 100 ? 'large' : 'small'} ; small ; iif ; ${iif(${body[total]} > 100,large,small)} ; large
+          ${split(${body[tags]},'|')} ~> ${body.length} ; 3 ; [|] ; ${split(${body[tags]},'[|]')} ~> ${body.length} ; 2
+          ${body[id].split('.').length} ; 0 ; [.] ; ${body[id].split('[.]').length} ; 1
+          """)
+  void anExpressionWithASurprisingResultGetsAWarningThatShowsTheRightWay(
+      String wrong, String surprise, String advice, String right, String result) {
+    assertThat(check(setBody(wrong)))
+        .singleElement()
+        .returns("0.10", Finding::warningSince)
+        .extracting(Finding::remedy)
+        .asString()
+        .contains(advice);
+    assertThat(result()).isEqualTo(surprise);
+
+    assertThat(check(setBody(right))).isEmpty();
+    assertThat(result()).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "filter: {simple: \"${header.type == 'refund'}\", steps: [log: a]}",
+        "choice: {when: [{simple: \"${body[total] > 100}\", steps: [log: a]}]}",
+        "to: 'sql:SELECT :#${long:body[total]}'"
+      })
+  void conditionsAndStatementsAreCheckedToo(String step) {
+    assertThat(check(step)).hasSize(1);
+  }
+
+  @Test
+  void theSeparatorOfTokenizeIsCheckedToo() {
+    String option = "tokenize: '|'";
+    String steps =
+        "%s\n- split: {%s, steps: [validate: {simple: '${exchangeProperty.CamelSplitIndex} < 2'}]}";
+
+    assertThat(check(steps.formatted(setBody("${body[tags]}"), option))).hasSize(1);
+    assertThat(result()).isEqualTo("fails");
+    assertThat(check(steps.formatted(setBody("${body[tags]}"), option.replace("|", "[|]"))))
+        .isEmpty();
+    assertThat(result()).isEqualTo("a|b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<p>${body[a > b]} - ${body[net - tax]} * ${header.x-type}</p>",
+        "${body[id].replace('*', ' - ')}",
+        "${body[rate]} ?: 0",
+        "${body[note]} ?: 'none'",
+        "${header.type == 'refund' ? 'a' : 'b'}",
+        "${join(', ')} ${replace(-, ,${body[id]})} ${map(a, ${body[id]}, b, 'c')}",
+        "${iif(${header.type} == 'a' || ${header.type} == 'b',x,y)}",
+        "{\\\"kind\\\": ${iif(${body[total]} > 0,\\\"charge\\\",\\\"refund\\\")}}"
+      })
+  void aSimilarExpressionThatIsRightGetsNoWarning(String expression) {
+    assertThat(check(setBody(expression))).isEmpty();
+  }
+}
