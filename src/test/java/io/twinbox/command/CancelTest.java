@@ -153,6 +153,42 @@ class CancelTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  void theDocumentedSqlChangesNothingBeforeTheReminderIsScheduled() {
+    neverRestored();
+    jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
+    String move = Manual.block("schedule", "Move an event", "sql");
+
+    assertThat(jdbc.queryForList(move)).isEmpty();
+    assertThat(count("invoice WHERE reminder_revision = 1")).isOne();
+
+    jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
+    assertThat(jdbc.queryForList(move)).hasSize(1);
+    assertThat(jdbc.queryForList("SELECT event_key FROM pubsub_outbox_scheduled", String.class))
+        .containsExactly("INV-7/reminder-2");
+  }
+
+  @Test
+  @Tag("slow")
+  void concurrentMovesWithTheDocumentedSqlLeaveOneReminder() throws SQLException {
+    neverRestored();
+    jdbc.execute("CREATE TABLE invoice AS SELECT 'INV-7' AS invoice_id, 1 AS reminder_revision");
+    jdbc.execute(Manual.block("schedule", "Schedule an event", "sql"));
+    String move = Manual.block("schedule", "Move an event", "sql");
+
+    try (Connection first = begin("READ COMMITTED")) {
+      query(first, move);
+      CompletableFuture<?> second = CompletableFuture.runAsync(() -> jdbc.execute(move));
+      awaitBlockedSessions(1);
+      first.commit();
+      second.join();
+    }
+
+    assertThat(jdbc.queryForList("SELECT event_key FROM pubsub_outbox_scheduled", String.class))
+        .containsExactly("INV-7/reminder-3");
+    assertThat(count("invoice WHERE reminder_revision = 3")).isOne();
+  }
+
+  @Test
   void schedulingAnEventAgainForAMuchLaterTimeWarnsThatTheNewTimeIsIgnored() throws SQLException {
     neverRestored();
     assertThat(warningOf(schedule("0")) + warningOf(schedule("23 hours"))).isEmpty();
