@@ -565,11 +565,11 @@ LEFT JOIN (VALUES
    'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
    'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
   ('settings', 'call-answer, call-never-made, call-same-account',
-   'The calls of these messages may have been made with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
-   'dead letter whose call may have been made with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
+   'The calls of these messages may have been made with other settings. Every change since a call was first made counts, not only the latest: a call may have been waiting since a move to another account. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made with other settings. Only if the account is still the same as when the call was first made, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
   ('settings, partly', 'call-answer, call-same-account',
-   'A request of each call has succeeded with other settings. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
-   'a request of its call has succeeded with other settings. Only if the account is still the same, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
+   'A request of each call has succeeded with other settings. Every change since a call was first made counts, not only the latest: a call may have been waiting since a move to another account. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
+   'a request of its call has succeeded with other settings. Only if the account is still the same as when the call was first made, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
   ('in doubt', 'call-answer',
    'The calls of these messages may have been made before a restore. call-settle settles them from the service''s records.',
    'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
@@ -869,8 +869,9 @@ FROM twinbox_pause AS p;
 -- call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL::text[]) RETURNS bigint
 --   Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which
 --   the view call_rule forbids the repair. "change" names the repair, such as 'answer' or 'repeat'. "responses" has the
---   response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response.
---   Defined in V42, V50.
+--   response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response. The
+--   repair 'same-account' fails if the calls were made with different settings.
+--   Defined in V42, V50, V56.
 
 -- call_doubt(its_consumer text, keys text[], its_repeat_call interval, anew boolean) RETURNS bigint
 --   Turns the given stored messages into dead letters if their external calls may have been made before a restore. Marks
@@ -1141,7 +1142,7 @@ FROM twinbox_pause AS p;
 -- outbox_compare_payload(event_id uuid, topic text, its_source text, its_key text, its_payload bytea) RETURNS void
 --   Warns, and adds a row to produce_changed, if an existing event is emitted again with a different payload. The new
 --   payload is not published.
---   Defined in V47, V54, V55.
+--   Defined in V47, V54, V55, V56.
 
 -- outbox_count_unpublished(topic text) RETURNS bigint
 --   Counts the events of a topic that are scheduled, waiting to be published, or dead.
@@ -1199,7 +1200,7 @@ FROM twinbox_pause AS p;
 -- outbox_keys_from(topic text, beginning text, whole_word boolean, max_events bigint) RETURNS SETOF uuid
 --   Finds the events whose event key starts with the given text. A NULL topic means all topics. With whole_word, INV-77
 --   finds INV-77/reminder, but not INV-770. If more than max_events match, those whose keys sort first may be left out.
---   Defined in V54.
+--   Defined in V54, V56.
 
 -- outbox_message_key(key_parts text, event uuid) RETURNS text
 --   Computes the message key that a consumer would give an event. Returns NULL if the event lacks the key, or its payload
@@ -1259,7 +1260,7 @@ FROM twinbox_pause AS p;
 -- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
 --   Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a
 --   database restore are expected, and cause no warning.
---   Defined in V54.
+--   Defined in V54, V56.
 
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
 --   Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose
@@ -1295,7 +1296,7 @@ FROM twinbox_pause AS p;
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
 -- outbox_schedule(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
---   Defined in V47, V48, V49, V54.
+--   Defined in V47, V48, V49, V54, V56.
 
 -- outbox_scheduled_doubt(scheduled_at timestamptz, due_at timestamptz) RETURNS TABLE(doubt jsonb)
 --   Returns the attribute outbox_doubt ("possible duplicate") if a scheduled event may already have been emitted before a
@@ -1325,7 +1326,7 @@ FROM twinbox_pause AS p;
 
 -- produce_changed_summary() RETURNS TABLE(topic_name text, source text, count bigint, last_seen_at timestamptz, advice text)
 --   Summarises the source rows that changed after their event was emitted, except for changes that an operator has accepted.
---   Defined in V33, V54, V55.
+--   Defined in V33, V54, V55, V56.
 
 -- produce_check_rows(own_topic text, own_source text, event_keys text[], payloads bytea[], all_attributes text[], ordering_keys text[], topic_names text[], watermarks timestamptz[]) RETURNS TABLE(line bigint, event_key text, payload bytea, attributes text, ordering_key text, watermark timestamptz, topic_name text, source text, refusal text, id uuid, payload_hash bytea)
 --   Validates a page of BigQuery rows, passed as one array for each column. Returns each row with its event id and, if it is

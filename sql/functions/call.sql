@@ -119,6 +119,7 @@ $$;
 -- Repairs the calls of the given stored messages, retries the messages, and returns their number. Skips calls for which the view call_rule forbids
 -- the repair. "change" names the repair, such as 'answer' or 'repeat'.
 -- "responses" has the response to store for each id. The repair 'resend' uses it as a filter instead, on the text of the stored response.
+-- The repair 'same-account' fails if the calls were made with different settings.
 
 CREATE OR REPLACE FUNCTION call_decide(change text, ids bigint[], reason text, responses text[] DEFAULT NULL)
 RETURNS bigint
@@ -136,6 +137,7 @@ DECLARE
   gets_new_key CONSTANT boolean := change IN ('repeat', 'never-made', 'start-over', 'resend');
   one     record;
   changed text[];
+  sets    text[];
 BEGIN
   -- Lock the calls and their messages, so that their state cannot change during the repair. Lock the calls first, because the consumer does so too,
   -- and the opposite order could deadlock.
@@ -143,6 +145,26 @@ BEGIN
     LATERAL (SELECT FROM transactional_inbox_call WHERE consumer = l.consumer AND idempotency_key = l.idempotency_key FOR UPDATE) AS c
   WHERE id = ANY (ids);
   PERFORM FROM transactional_inbox_dead_letter WHERE id = ANY (ids) FOR NO KEY UPDATE;
+  -- Calls with different settings may be in different accounts, so the operator confirms each set separately. List every id of a set, because an
+  -- operator who came back for the rest would no longer be refused once only the other set is left.
+  IF change = 'same-account' THEN
+    sets := ARRAY(
+      SELECT format('%s of %s, first made from %s to %s%s: --ids=%s', count(*), m.consumer, date_trunc('second', min(called_at)),
+                    date_trunc('second', max(called_at)), CASE WHEN settings_version IS NULL THEN ', with settings that were not recorded' END,
+                    string_agg('stored:' || id, ',' ORDER BY id))
+      FROM inbox_call AS m
+      CROSS JOIN LATERAL (SELECT * FROM transactional_inbox_call WHERE consumer = m.consumer AND idempotency_key = m.key OFFSET 0) AS c
+      WHERE id = ANY (ids) AND change = ANY (allows)
+      GROUP BY m.consumer, settings_version
+      ORDER BY min(called_at));
+    IF cardinality(sets) > 1 THEN
+      RAISE EXCEPTION 'These calls were made with % different sets of settings, which may belong to different accounts, so nothing was done', cardinality(sets)
+        USING ERRCODE = 'invalid_parameter_value',
+              HINT = 'Run call-same-account with the ids of one set, and only if the account that you used at that time is the one that you use now. '
+                     || 'Otherwise its calls are made a second time: look them up in the old account instead, then run call-answer or call-never-made. The sets of calls are:'
+                     || chr(10) || array_to_string(sets, chr(10));
+    END IF;
+  END IF;
   FOR one IN
     SELECT DISTINCT ON (id) id, m.consumer, key, is_in_doubt, response
     FROM unnest(ids, responses) AS given (id, response)

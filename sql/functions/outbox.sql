@@ -85,7 +85,7 @@ BEGIN
   DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = NULL, last_seen_at = now(), times_seen = changed.times_seen + 1;
   IF FOUND THEN
     RAISE WARNING 'Event % already exists with another payload. The new payload is not emitted.', event_id
-      USING HINT = 'To emit a correction, use a new event_key. produce_changed lists this event.';
+      USING HINT = 'An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. produce_changed lists this event.';
   END IF;
 END
 $$;
@@ -353,7 +353,8 @@ AS $$
                   AND event_key COLLATE "C" >= beginning || low AND event_key COLLATE "C" < beginning || high AND (topic_name = topic) IS NOT FALSE
                 ORDER BY left(event_key, 100) COLLATE "C" DESC
                 LIMIT greatest(max_events + 1, 1000)) AS found
-  WHERE ends_word = (whole_word AND beginning ~ '[[:alnum:]]$')
+  -- Every character outside ASCII belongs to a word, whatever the database's locale.
+  WHERE ends_word = (whole_word AND beginning ~ '([[:alnum:]]|[^[:ascii:]])$')
 $$;
 
 -- ==== outbox_message_key
@@ -731,7 +732,7 @@ BEGIN
     ON CONFLICT ON CONSTRAINT produce_changed_pkey
     DO UPDATE SET payload_hash = excluded.payload_hash, refused_due_at = due_at, last_seen_at = now(), times_seen = changed.times_seen + 1;
     RAISE WARNING 'Event % has already been cancelled or emitted, so using its event_key again has no effect.', event_id
-      USING HINT = 'Use a new event_key, for example with a revision number. produce_changed lists this event.';
+      USING HINT = 'If the event should still come, use a new event_key, for example with a revision number. If the first was emitted, the new one is booked and charged in addition. produce_changed lists this event.';
   ELSE
     PERFORM outbox_compare_payload(event_id, topic, its_source, its_key, its_payload);
   END IF;
@@ -875,7 +876,7 @@ BEGIN
   first_due_at := (SELECT first.due_at FROM pubsub_outbox_scheduled AS first WHERE id = event_id);
   IF abs(extract(EPOCH FROM due_at - first_due_at)) > 86400 AND doubt = '{}' AND NOT twinbox_is_held('') THEN
     RAISE WARNING 'Event % is already scheduled for %, and keeps that time.', event_id, first_due_at
-      USING HINT = 'To move an event, call outbox_cancel, and schedule it under a new event_key.';
+      USING HINT = 'To move an event, call outbox_cancel. Only if that returns true, schedule it under a new event_key. Otherwise, the new event is booked and charged in addition.';
   END IF;
   PERFORM outbox_report_reuse(event_id, topic, source, event_key, payload, due_at,
                               is_later => first_due_at IS NULL AND due_at > clock_timestamp(), is_in_doubt => doubt <> '{}');

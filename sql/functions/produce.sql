@@ -96,7 +96,7 @@ AS $$
     SELECT * FROM produce_changed WHERE accepted_hash IS DISTINCT FROM payload_hash
   )
   SELECT topic_name, source, count(*), max(last_seen_at),
-         format('Not emitted, because the event_key already exists with another payload%s: %s%s. Emit corrections under a new event_key, then run accept-changed.',
+         format('Not emitted, because the event_key already exists with another payload%s: %s%s. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed.',
                 CASE WHEN count(refused_due_at) > 0 THEN ', or was scheduled again after its event had been cancelled or emitted' END,
                 array_to_string(ARRAY(SELECT left(event_key, 100) FROM open WHERE topic_name = o.topic_name AND source = o.source
                                       ORDER BY last_seen_at DESC, event_key LIMIT 5), ', '),

@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed. The migration job runs it every time, because a dump may have left out the permissions, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V55. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V56. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.

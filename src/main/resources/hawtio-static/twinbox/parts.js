@@ -57,7 +57,7 @@ export const viewOnly = () => h(ui.Alert, { variant: 'info', isInline: true, isP
 
 /** @type {(problem?: Problem, more?: ReactNode) => ReactNode} */
 export const problemAlert = (problem, more) =>
-  problem && h(ui.Alert, { variant: 'danger', isInline: true, isLiveRegion: true, title: problem.title }, problem.text, more);
+  problem && h(ui.Alert, { variant: 'danger', isInline: true, isLiveRegion: true, title: problem.title }, h('p', { className: 'twinbox-problem' }, problem.text), more);
 
 /**
  * Renders a spinner until the response arrives, and then the result. After an error, the previous rows are shown dimmed.

@@ -108,6 +108,40 @@ class ChangedSettingsTest extends CommandTestBase {
   }
 
   @Test
+  void callsThatWereMadeWithDifferentSettingsCannotBeConfirmedTogether() throws IOException {
+    List.of("a-1", "a-2", "a-3").forEach(key -> fail(key, 504));
+    deploy("/main", "secret-of-b");
+    await(0, 3);
+    List.of("b-1", "b-2").forEach(key -> fail(key, 504));
+    deploy("/main", "rotated-secret-of-b");
+    await(0, 5);
+    String group = rows("failures", "group").get(0);
+
+    for (String ids : List.of("a-1,b-1", group)) {
+      assertThat(commit("call-same-account --ids=" + ids)).as("%s", out).isNotZero();
+    }
+    List<String> sets = err.toString().lines().filter(line -> line.contains("--ids=")).toList();
+    assertThat(sets).hasSize(2);
+    assertThat(sets.get(0)).startsWith("3 of ledger, first made from 20");
+    assertThatThrownBy(
+            () ->
+                jdbc.execute(
+                    "SELECT call_decide('same-account', array_agg(id), 'rotated') FROM inbox_dead"))
+        .hasMessageContaining("2 different sets of settings");
+    assertThat(count("inbox_dead WHERE NOT replay")).isEqualTo(5);
+
+    repair("call-same-account " + sets.get(1).substring(sets.get(1).indexOf("--ids=")));
+
+    await(2, 3);
+    assertThat(provider.requests())
+        .extracting(Request::key)
+        .containsExactlyInAnyOrder("b-1", "b-2");
+    assertThat(rows("failures", "advice").get(0)).contains("not only the latest");
+    run("call-same-account", "--ids=" + group, "--reason=dry run");
+    assertThat(err.toString()).contains("first made from 20", "not only the latest");
+  }
+
+  @Test
   void startupFailsIfASecretHasAnInvalidCharacterEncoding() {
     assertThatThrownBy(() -> deploy("/main", "hush\uFFFD"))
         .hasStackTraceContaining("provider.key has characters")
