@@ -1,5 +1,5 @@
 -- Finds events by id, event key, message key or ordering key, and shows their state for each consumer, oldest first. It also finds event keys
--- by their beginning, in every topic unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1.
+-- by their beginning, in every topic unless you pass --topic or --consumer. For example, INV-77 finds INV-77/reminder-1, but not INV-770.
 -- @for        An event's id, its event_key or the beginning of it, a message key, the id of a stored message, or an ordering key. For an exact match of one kind, add the prefix stored:, event: or key:
 -- @limit=100  The maximum number of rows to show. If there are more, exact matches and the newest are shown
 WITH topic (name) AS (
@@ -38,13 +38,21 @@ exact AS (
        outbox_origin(id)
   WHERE topic_name IN (TABLE topic)
 ),
--- A prefix that ends in the middle of a word is a fallback: a search for INV-77 finds INV-770 only if nothing else matches.
+selected (name) AS (
+  SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END
+),
 event (id, is_exact) AS (
-  WITH selected (name) AS (SELECT CASE current_setting('twinbox.is_selected', true) WHEN 'true' THEN :topic END),
-       story AS (SELECT id, true FROM exact UNION ALL SELECT outbox_keys_from(name, :for, true, :limit), false FROM selected)
-  TABLE story
-  UNION ALL
-  SELECT outbox_keys_from(name, :for, false, :limit), false FROM selected WHERE NOT EXISTS (TABLE story) AND NOT EXISTS (TABLE received)
+  SELECT id, true FROM exact UNION ALL SELECT outbox_keys_from(name, :for, true, :limit), false FROM selected
+),
+-- INV-770 is another invoice than INV-77, so it is never a result. If nothing matches, the only row has a hint that names such keys.
+hint AS (
+  SELECT 'Similar event keys: ' || string_agg(event_key, ', ' ORDER BY event_key) AS nothing_found_hint
+  FROM (SELECT DISTINCT event_key
+        FROM (SELECT outbox_keys_from(name, :for, false, 5) AS id FROM selected WHERE NOT EXISTS (TABLE event) AND NOT EXISTS (TABLE received)) AS near,
+             twinbox_event_name(id, NULL)
+        ORDER BY event_key
+        LIMIT 5) AS first
+  HAVING count(*) > 0
 ),
 message AS (
   SELECT event, consumer, key, max(id) AS id, bool_or(is_exact) AS is_exact, count(*) OVER () AS rows_without_limit
@@ -82,9 +90,10 @@ SELECT coalesce(event_key, event_id) AS name, type,
         FROM changed WHERE id = n.event) AS changed,
        (SELECT true FROM transactional_inbox_call WHERE consumer = n.consumer AND idempotency_key = n.key AND at_most_once) AS at_most_once,
        (twinbox_event_name(twinbox_uuid(waits_for), NULL)).event_key AS waits_for_event_key,
-       n.rows_without_limit
+       n.rows_without_limit, nothing_found_hint
 FROM newest AS n
 CROSS JOIN coalesce(CAST(n.event AS text), n.key, CAST(n.id AS text)) AS event_id
 CROSS JOIN twinbox_event_name(n.event, n.id)
 CROSS JOIN LATERAL (SELECT * FROM twinbox_progress(n.event, n.consumer, n.key, n.id) OFFSET 0) AS p
+FULL JOIN hint ON false
 ORDER BY place, n.seq, n.due_at, CASE WHEN n.seq IS NULL THEN n.id END, n.event, n.consumer

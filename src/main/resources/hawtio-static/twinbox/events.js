@@ -33,8 +33,10 @@ function Found({ wanted }) {
       leftOut(result),
       Number(result.total) >= 1000 && h('p', null, 'Even more event keys may have this beginning. Enter more of the key.'),
       [...new Set(result.rows.map((row) => row.event))].map((id) => h(Event, { key: id, rows: result.rows.filter((row) => row.event === id) })))
-    : empty('Nothing found', 'No event of this topic has this id, message key or ordering key, and no event key of any topic begins like this. '
-      + 'Upper and lower case must match. If the payload has been deleted, or the event is from 0.8.0 or earlier, enter its whole event key.')));
+    : empty('Nothing found', h('div', { className: 'twinbox-stack' },
+      h('p', null, 'No event of this topic has this id, message key or ordering key, and no event key of any topic begins with these whole words. '
+        + 'Upper and lower case must match. If the payload has been deleted, or the event is from 0.8.0 or earlier, enter its whole event key.'),
+      result.notes.map((note) => h('p', { key: note }, note))))));
 }
 
 /** @param {{rows: Row[]}} props `rows` has the event's state at each consumer */

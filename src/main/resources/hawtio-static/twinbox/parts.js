@@ -48,7 +48,7 @@ const STATUS = [[/^(dead|failed again|needs repair|different|overdue)/, 'danger'
 /** @type {(state: string, text?: string) => ReactNode} */
 export const stateLabel = (state, text = state) => h(ui.Label, { status: STATUS.find(([states]) => states.test(state))?.[1] }, text);
 
-/** @type {(title: string, text: string, status?: 'success') => ReactNode} */
+/** @type {(title: string, text: ReactNode, status?: 'success') => ReactNode} */
 export const empty = (title, text, status) =>
   h(ui.EmptyState, { titleText: title, headingLevel: 'h2', status }, h(ui.EmptyStateBody, null, text));
 

@@ -256,6 +256,7 @@ final class OperationCommand implements Callable<Integer> {
       Databases databases, Map<String, String> arguments, Environment environment)
       throws SQLException {
     List<Map<String, Object>> rows = new ArrayList<>();
+    List<String> hints = new ArrayList<>();
     long total = 0;
     boolean isList = false;
     for (Side side : Side.values()) {
@@ -268,10 +269,12 @@ final class OperationCommand implements Callable<Integer> {
           new SqlOperations(side.in(databases), settings).run(file, arguments, WHO, false);
       part.rows().forEach(row -> row.put("database", side.name()));
       rows.addAll(part.rows());
+      hints.addAll(part.notes());
       isList |= part.total() != null;
       total += part.total() == null ? 0 : part.total();
     }
-    return new Result(rows, List.of(), false, false, false, isList ? total : null, null);
+    return new Result(
+        rows, rows.isEmpty() ? hints : List.of(), false, false, false, isList ? total : null, null);
   }
 
   private List<Map<String, Object>> pauses(SqlOperations operations) {

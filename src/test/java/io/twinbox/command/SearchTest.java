@@ -33,10 +33,28 @@ class SearchTest extends HeldDatabaseTestBase {
     assertThat(rows("search --for=INV-77/reminder-2", "at"))
         .hasSize(1)
         .isEqualTo(rows("search --for=INV-77/reminder-2", "due_at"));
-    assertThat(rows("search --for=INV-7")).hasSize(5);
     assertThat(rows("search --for=INV-77 --topic=reminders")).hasSize(2);
     assertThat(rows("search --for=event:INV-77")).isEmpty();
     assertThat(err.toString()).contains("of the topic orders", "event keys in every topic");
+  }
+
+  @Test
+  void aMatchThatEndsInTheMiddleOfAWordIsOnlyAHint() throws IOException {
+    jdbc.update("INSERT INTO transactional_inbox VALUES ('charges', ?)", emit("INV-770"));
+    emit("Müller");
+
+    assertThat(rows("search --for=INV-77", "name", "state")).isEmpty();
+    assertThat(rows("search --for=Mü", "name")).isEmpty();
+    assertThat(count("outbox_keys_from(NULL, 'Mü' COLLATE \"C\", true, 10)"))
+        .as("in a database with the locale C")
+        .isZero();
+    assertThat(run("search", "--for=INV-77")).isZero();
+    assertThat(out.toString()).doesNotContain("INV-770", "applied");
+    assertThat(err.toString()).contains("Similar event keys: INV-770");
+
+    emit("INV-77/reminder-1");
+    assertThat(rows("search --for=INV-77", "name")).containsExactly("INV-77/reminder-1");
+    assertThat(out.toString()).doesNotContain("hint", "INV-770");
   }
 
   @Test
