@@ -137,7 +137,7 @@ spec:
           annotations:
             summary: '{{ $value }} rows of topic {{ $labels.topic }} changed after their events were emitted. The changes were not published'
             runbook: docs/runbook.md#twinboxrowschanged
-            description: 'Run changed-rows to list the event keys. Emit each correction under a new event key, then run accept-changed'
+            description: 'Run changed-rows to list the event keys. An event with a new event key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed'
 
         # The amounts are wrong, or nobody knows.
         - alert: TwinboxLedgerDiffers

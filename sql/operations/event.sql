@@ -34,7 +34,7 @@ SELECT wanted.id,
         FROM transactional_inbox_dead_letter AS earlier
         WHERE earlier.consumer = l.consumer AND earlier.ordering_key = l.ordering_key
           AND earlier.id < l.id AND earlier.discarded_at IS NULL) AS waits_for,
-       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload' ELSE 'due time' END || ' was given for its event_key, and was not emitted. Emit a correction under a new event_key, then run accept-changed'
+       (SELECT 'another ' || CASE WHEN refused_due_at IS NULL THEN 'payload' ELSE 'due time' END || ' was given for its event_key, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then run accept-changed --ids=' || id
         FROM produce_changed
         WHERE id = s.id AND accepted_hash IS DISTINCT FROM payload_hash) AS changed
 FROM (SELECT CASE WHEN given ~* '^[0-9a-f-]{36}$' AND :key_parts = 'attributes.outbox_id' THEN lower(given) ELSE given END AS id,

@@ -84,9 +84,9 @@ SELECT coalesce(event_key, event_id) AS name, type,
        CASE state WHEN 'scheduled in the outbox' THEN due_at END AS due_at, event_id AS event, CASE WHEN NOT is_cancelled THEN emitted_at END AS emitted_at,
        applied_at, ordering_key, published_at, attempts, last_failed_at, next_attempt_at, discarded_at, call_state, idempotency_key, error, repairs, advice,
        n.id AS stored_id, event_key,
-       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload was given for the event_key %s, and was not emitted. Emit a correction'
-                           ELSE 'The event_key %s was used again after its event had been cancelled or emitted, which had no effect. Schedule the event' END
-                      || ' under a new event_key, then run accept-changed.', event_key)
+       (SELECT format(CASE WHEN refused_due_at IS NULL THEN 'Another payload was given for the event_key %s, and was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund.'
+                           ELSE 'The event_key %s was used again after its event had been cancelled or emitted, which had no effect. If the event should still come, schedule it under a new event_key. If the first was emitted, the new one is booked and charged in addition.' END
+                      || ' Then run accept-changed --ids=%s', event_key, id)
         FROM changed WHERE id = n.event) AS changed,
        (SELECT true FROM transactional_inbox_call WHERE consumer = n.consumer AND idempotency_key = n.key AND at_most_once) AS at_most_once,
        (twinbox_event_name(twinbox_uuid(waits_for), NULL)).event_key AS waits_for_event_key,

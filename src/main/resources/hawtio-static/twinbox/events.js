@@ -60,7 +60,8 @@ function Event({ rows }) {
       h('small', null, topic && `Topic ${topic}. `, name !== event && `Id ${event}. `, orderingKey && 'Ordering key ', orderingKey && eventLink(orderingKey))),
     h(ui.CardBody, { className: 'twinbox-stack' },
       rows[0].changed && h(ui.Alert, {
-        variant: 'danger', isInline: true, title: 'Its event key was used again', actionLinks: isHere && link('operations', { run: 'accept-changed' }, 'Accept changed rows'),
+        variant: 'danger', isInline: true, title: 'Its event key was used again',
+        actionLinks: isHere && link('operations', { run: 'accept-changed', ids: event }, 'Accept this changed row'),
       }, rows[0].changed),
       problemAlert(look?.problem),
       look?.result && (shown

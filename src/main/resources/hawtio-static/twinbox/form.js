@@ -56,14 +56,15 @@ function summary(operation, result, committed) {
 const rows = (result) => (result.rows.length ? rowsTable('Result', result.rows) : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
 
 /**
- * @param {{operation: Operation, consumer: string, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void, done?: () => void}} props
- *   Only dialogs pass the optional props. `given` presets fields and hides their inputs, and `brief` hides the result's rows.
+ * @param {{operation: Operation, consumer: string, initial?: Values, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void, done?: () => void}} props
+ *   `initial` fills in fields that the user can still edit. Only dialogs pass the other optional props.
+ *   `given` presets fields and hides their inputs, and `brief` hides the result's rows.
  */
-export function OperationForm({ operation, consumer, given = {}, danger, brief, action, close, done }) {
+export function OperationForm({ operation, consumer, initial, given = {}, danger, brief, action, close, done }) {
   const { processes, changed } = React.useContext(Console);
   const fields = operation.fields.filter((field) => !(field.name in given) && !isAskedLast(field));
   const reasonField = operation.fields.find(isAskedLast);
-  const [values, setValues] = React.useState(given);
+  const [values, setValues] = React.useState({ ...initial, ...given });
   const [reason, setReason] = React.useState('');
   const [busy, setBusy] = React.useState(false);
   const [answer, setAnswer] = React.useState(/** @type {Answer & {values?: Values, committed?: boolean}} */ ({}));

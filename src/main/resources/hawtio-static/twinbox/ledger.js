@@ -120,5 +120,6 @@ export function ChangedRows() {
     h(ui.CardBody, { className: 'twinbox-stack' },
       h('p', { className: 'twinbox-row twinbox-keys' },
         result.rows.map((row) => h('span', { key: row.id }, eventLink(row.event_key))), total > SHOWN && `and ${number(total - SHOWN)} more`),
-      h('p', null, 'If consumers need the change, emit it under a new event_key. Then ', link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
+      h('p', null, 'An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then ',
+        link('operations', { run: 'accept-changed' }, 'accept the changed rows'), '.')));
 }

@@ -8,7 +8,9 @@ import { empty, leftOut, link, loaded, number, rowsTable, utc } from './parts.js
 export function Operations({ consumers }) {
   const { processes } = React.useContext(Console);
   const operations = operationsOf(processes);
-  const name = router.useSearchParams()[0].get('run');
+  const [query] = router.useSearchParams();
+  const name = query.get('run');
+  const ids = query.get('ids') ?? '';
   const operation = operations.find((candidate) => candidate.name === name);
   const [chosen, choose] = React.useState(processes[0].consumer);
   const consumer = chosen || consumers[0] || '';
@@ -26,7 +28,7 @@ export function Operations({ consumers }) {
       h(ui.FormGroup, { label: 'Consumer', fieldId: 'twinbox-chosen-consumer' },
         h(ui.FormSelect, { id: 'twinbox-chosen-consumer', value: consumer, onChange: (_, value) => choose(value) },
           consumers.map((value) => h(ui.FormSelectOption, { key: value, value, label: value }))))),
-    h(OperationForm, { key: `${name} ${consumer}`, operation, consumer: operation.forConsumer ? consumer : '' }));
+    h(OperationForm, { key: `${name} ${consumer} ${ids}`, operation, consumer: operation.forConsumer ? consumer : '', initial: { ids } }));
 }
 
 export function Audit() {

@@ -3,9 +3,12 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.util.PSQLWarning;
 
 class ChangedRowsTest extends CommandTestBase {
 
@@ -77,6 +80,32 @@ class ChangedRowsTest extends CommandTestBase {
     assertThat(rows("changed-rows")).isEmpty();
     emit("O-1", "d", "b");
     assertThat(rows("changed-rows")).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void theAdviceForAChangedRowSaysThatANewEventIsChargedInAddition() throws IOException {
+    emit("O-1", "78.00", "7.80");
+    String id = rows("changed-rows", "id").get(0);
+    String hint =
+        jdbc.execute(
+            (Statement statement) -> {
+              statement.execute(
+                  "SELECT outbox_put('orders', '7.80', event_key => 'O-1', source => 'shop')");
+              return ((PSQLWarning) statement.getWarnings()).getServerErrorMessage().getHint();
+            });
+    List<String> forOneEvent =
+        List.of(
+            rows("search --for=O-1", "changed").get(0),
+            rows("event --ids=" + id, "changed").get(0));
+
+    assertThat(List.of(hint, rows("overview", "error").toString()))
+        .allSatisfy(advice -> assertThat(advice).contains("charged in addition", "difference"));
+    assertThat(forOneEvent)
+        .allSatisfy(
+            advice ->
+                assertThat(advice)
+                    .contains("charged in addition", "difference", "accept-changed --ids=" + id));
   }
 
   private void emit(String key, String... payloads) {

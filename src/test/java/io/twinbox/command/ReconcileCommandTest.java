@@ -208,7 +208,8 @@ class ReconcileCommandTest extends TwinboxTest {
 
     assertThat(reconcile(settings())).isEqualTo(1);
     assertThat(output.toString())
-        .contains("1  changed", "INV-1", "accept-changed --reason=reconcile --ids=" + event);
+        .contains("1  changed", "INV-1", "accept-changed --reason=reconcile --ids=" + event)
+        .containsIgnoringWhitespaces("charged in addition", "only the difference");
 
     jdbc.queryForList("SELECT produce_accept_changed(ARRAY[?], 'corrected')", event);
     assertThat(reconcile(settings())).isZero();

@@ -163,20 +163,31 @@ class ConsoleInBrowserTest extends TwinboxTest {
         """;
     jdbc.update(record, "different", 1, MARKUP);
     jdbc.execute(
-        "SELECT outbox_put('orders', 'line ' || i, event_key => 'O-1') FROM generate_series(1, 2) AS i");
+        "SELECT outbox_put('orders', 'line ' || i, event_key => key) FROM generate_series(1, 2) AS i, unnest(ARRAY['O-1', 'INV-770']) AS key");
     press("Overview");
     see("The ledger is different from its source", "2026-01-01 until 2026-02-03 02:10 UTC");
     see(MARKUP + "1,234,567,890,123,456.781,234,567,890,123,456.77−0.01");
-    see("1 changed row was not emitted");
+    see("2 changed rows were not emitted", "charged in addition");
 
-    press("O-1");
-    press("Accept changed rows");
-    press("Dry run");
-    find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
-    see("Committed: 1 accepted");
+    acceptOneChangeAtATime();
     jdbc.update(record, "balanced", 0, "EUR");
     press("Overview");
     see("ledger/revenue is balanced", "EUR on both sides1,234,567,890,123,456.78");
+  }
+
+  private void acceptOneChangeAtATime() {
+    for (String key : List.of("O-1", "INV-770")) {
+      press("Overview");
+      press(key);
+      see("Its event key was used again", "charged in addition");
+      press("Accept");
+      press("Dry run");
+      find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
+      see("Committed: 1 accepted");
+    }
+    press("Events");
+    find(By.cssSelector(".twinbox input")).sendKeys("INV-77", Keys.ENTER);
+    see("Nothing found", "Similar event keys: INV-770");
   }
 
   private void pauseAndResume() {
