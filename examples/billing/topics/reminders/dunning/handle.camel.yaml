@@ -5,4 +5,8 @@
       steps:
         - unmarshal:
             json: {}
-        - to: sql:file:{{twinbox.topic-dir}}/store-mail.sql
+        - filter:
+            description: There is no response if the call has made no request
+            simple: ${variable.response} != null
+            steps:
+              - to: sql:file:{{twinbox.topic-dir}}/store-mail.sql

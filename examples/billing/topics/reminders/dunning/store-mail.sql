@@ -1,5 +1,3 @@
--- The response is NULL if the call has made no request.
+-- Stores the id of the reminder's e-mail.
 INSERT INTO reminder_mail (invoice_id, mail_id)
-SELECT :#invoice_id, response ->> 'id'
-FROM CAST(:#${variable.response} AS jsonb) AS response
-WHERE response IS NOT NULL
+VALUES (:#invoice_id, CAST(:#${variable.response} AS jsonb) ->> 'id')

@@ -8,7 +8,10 @@ import io.twinbox.handler.camel.StrictMode;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,14 +22,14 @@ import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.spi.annotations.Component;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.PreparedStatementCreator;
 
 /**
- * Extends Camel's SQL component so that an UPDATE fails if it changes no row. It asks the JDBC
- * driver for row counts, because Camel's counts are misleading for batches and for NULL results.
+ * Extends Camel's SQL component so that a statement that should write fails if it changes no row.
+ * It asks the JDBC driver for row counts, because Camel's counts are misleading for batches and for
+ * NULL results.
  */
 @Component("sql")
 final class CheckedUpdates extends SqlComponent {
@@ -34,15 +37,16 @@ final class CheckedUpdates extends SqlComponent {
   private static final String OPTION = "allowNoRows";
   private static final String REMEDY =
       "If that is expected, add the option `allowNoRows=true` to the step.";
-  private static final Pattern UPDATE =
+
+  /** Matches a write, except for INSERT … VALUES … ON CONFLICT, which is meant to skip a row. */
+  private static final Pattern WRITE =
       Pattern.compile(
-          "(?is)\\s*(?>WITH\\b.*?\\s(?=(SELECT|INSERT|UPDATE|DELETE|MERGE)\\b(?!\\s+AS\\b)))?UPDATE\\b");
+          "(?is)\\s*(?>WITH\\b.*?\\s(?=(?:SELECT|INSERT|UPDATE|DELETE|MERGE)\\b(?!\\s+AS\\b)))?"
+              + "(UPDATE|MERGE|INSERT(?!(?!.*\\sSELECT\\b).*\\sVALUES\\b.*\\sON\\s+CONFLICT\\b))\\b");
 
-  private final boolean isEnforced;
-
-  CheckedUpdates(Environment settings) {
-    isEnforced = Edition.includes(settings, Edition.V0_9);
-  }
+  /** Matches an INSERT that only a trigger can keep from writing, which is not worth a note. */
+  private static final Pattern PLAIN_INSERT =
+      Pattern.compile("(?is)(?!.*\\sSELECT\\b).*\\sVALUES\\b");
 
   @Override
   protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
@@ -52,23 +56,19 @@ final class CheckedUpdates extends SqlComponent {
   }
 
   /**
-   * Makes the step fail if its UPDATE changes no row. If twinbox.edition is below 0.9, {@code
-   * twinbox check} only prints a note instead. The endpoint must have loaded its SQL already.
+   * Makes the step fail if one of its writes changes no row. If the folder's edition does not have
+   * that rule yet, {@code twinbox check} prints a note. The endpoint must have loaded its SQL.
    */
   void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
-    List<Boolean> isUpdate =
-        Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
-            .filter(statement -> !statement.isBlank())
-            .map(statement -> UPDATE.matcher(statement).lookingAt())
-            .toList();
-    if (!isUpdate.contains(true) || sql.getEndpointUri().contains(OPTION + "=true")) {
+    if (sql.getEndpointUri().contains(OPTION + "=true")) {
       return;
     }
-    if (!isEnforced) {
-      String change = "with twinbox.edition=0.9, the message fails if this UPDATE changes no row";
-      if (StrictMode.isOn(getCamelContext())) {
-        notes.add(Finding.at(step, change, REMEDY).asNoteInEveryEdition());
-      }
+    List<String> writes =
+        Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
+            .filter(statement -> !statement.isBlank())
+            .map(statement -> checkedWrite(step, statement, notes))
+            .toList();
+    if (writes.stream().allMatch(Objects::isNull)) {
       return;
     }
     if (sql.getOutputType() == SqlOutputType.StreamList) {
@@ -85,12 +85,11 @@ final class CheckedUpdates extends SqlComponent {
             return plain.execute(
                 creator,
                 statement -> {
-                  T result =
-                      camel.doInPreparedStatement(isUpdate.get(0) ? watched(statement) : statement);
+                  T result = camel.doInPreparedStatement(watched(statement, writes.get(0)));
                   // The SQL may have several statements, and Camel reads only the first result.
-                  for (boolean needsRow : isUpdate.subList(1, isUpdate.size())) {
+                  for (String write : writes.subList(1, writes.size())) {
                     statement.getMoreResults();
-                    failIf(needsRow && hasNoRow(statement));
+                    failIf(write != null && hasNoRow(statement), write);
                   }
                   return result;
                 });
@@ -98,7 +97,30 @@ final class CheckedUpdates extends SqlComponent {
         });
   }
 
-  private static PreparedStatement watched(PreparedStatement statement) {
+  /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */
+  private String checkedWrite(LineNumberAware step, String statement, List<Finding> notes) {
+    Matcher write = WRITE.matcher(statement);
+    if (!write.lookingAt()) {
+      return null;
+    }
+    String keyword = write.group(1).toUpperCase(Locale.ROOT);
+    String edition = keyword.equals("UPDATE") ? Edition.V0_9 : Edition.V0_10;
+    if (Edition.includes(getCamelContext(), edition)) {
+      return keyword;
+    }
+    if (StrictMode.isOn(getCamelContext())
+        && !(keyword.equals("INSERT") && PLAIN_INSERT.matcher(statement).lookingAt())) {
+      String change = "with twinbox.edition=%s, the message fails if this %s changes no row";
+      notes.add(
+          Finding.at(step, change.formatted(edition, keyword), REMEDY).asNoteInEveryEdition());
+    }
+    return null;
+  }
+
+  private static PreparedStatement watched(PreparedStatement statement, String write) {
+    if (write == null) {
+      return statement;
+    }
     return Reflection.newProxy(
         PreparedStatement.class,
         (proxy, method, arguments) -> {
@@ -106,7 +128,8 @@ final class CheckedUpdates extends SqlComponent {
           failIf(
               result instanceof int[] batch
                   ? IntStream.of(batch).anyMatch(rows -> rows == 0)
-                  : method.getName().equals("execute") && hasNoRow(statement));
+                  : method.getName().equals("execute") && hasNoRow(statement),
+              write);
           return result;
         });
   }
@@ -117,9 +140,11 @@ final class CheckedUpdates extends SqlComponent {
         : !executed.getResultSet().isBeforeFirst();
   }
 
-  private static void failIf(boolean changedNoRow) {
+  private static void failIf(boolean changedNoRow, String write) {
     if (changedNoRow) {
-      throw new IllegalStateException("The UPDATE changed no row. " + REMEDY);
+      throw new IllegalStateException(
+          "The %s changed no row. Add the row that it needs, and replay the message. If the statement may change nothing, add the option `allowNoRows=true` to the step"
+              .formatted(write));
     }
   }
 }

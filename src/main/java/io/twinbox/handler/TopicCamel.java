@@ -84,7 +84,7 @@ public final class TopicCamel {
         .getCamelContextExtension()
         .setRegistry(new DefaultRegistry(new JoinedBeans(camel.getRegistry(), joined)));
     camel.getComponent("jdbc", JdbcComponent.class).setDataSource(joined);
-    camel.getRegistry().bind("sql-component", new CheckedUpdates(settings));
+    camel.getRegistry().bind("sql-component", new CheckedUpdates());
     camel.getComponent("sql", SqlComponent.class).setDataSource(database);
     DataFormatCustomizer json =
         (name, format) -> {

@@ -1,7 +1,9 @@
 package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,36 +11,32 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
-import org.apache.camel.support.DefaultExchange;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
-import org.springframework.transaction.support.TransactionTemplate;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CheckedUpdatesTest {
 
   private final DataSource database = TwinboxTest.dataSource(TwinboxTest.createDatabase());
-  private final CamelContext camel =
-      TopicCamel.create(new MockEnvironment().withProperty("twinbox.edition", "0.9"), database);
 
-  @BeforeAll
-  void start() {
-    new JdbcTemplate(database).execute("CREATE TABLE t AS SELECT 1 AS id, 0 AS n");
-    camel.start();
+  @AutoClose private final Handlers older = withEdition("0.9");
+  @AutoClose private final Handlers current = withEdition("0.10");
+
+  private Handlers withEdition(String edition) {
+    return new Handlers(new MockEnvironment().withProperty("twinbox.edition", edition), database);
   }
 
-  @AfterAll
-  void stop() {
-    camel.stop();
+  @BeforeAll
+  void createTable() {
+    new JdbcTemplate(database)
+        .execute("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)");
   }
 
   @ParameterizedTest
@@ -61,22 +59,46 @@ class CheckedUpdatesTest {
           """)
   void anUpdateThatChangesNoRowFailsUnlessAllowNoRowsIsSet(
       boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
-    Path file = Files.writeString(dir.resolve("change.sql"), sql);
-    Files.writeString(
-        dir.resolve("handle.camel.yaml"),
-        "- from: {uri: 'direct:handle', steps: [to: 'sql:file:%s?%s']}".formatted(file, option));
-    ConsumerFolder folder = new ConsumerFolder(camel, dir);
-    assertThat(folder.guard(database, null)).isEmpty();
-    folder.start();
-    Exchange exchange = new DefaultExchange(camel);
-    exchange.getMessage().setBody(List.of(Map.of("id", 1), Map.of("id", 2)));
+    assertFails(fails, older, option, sql, dir);
+  }
 
-    new TransactionTemplate(new DataSourceTransactionManager(database))
-        .executeWithoutResult(
-            transaction -> {
-              camel.createProducerTemplate().send("direct:handle", exchange);
-              transaction.setRollbackOnly();
-            });
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | noop=true        | INSERT INTO t SELECT 2, n FROM t WHERE id = 2
+          false | allowNoRows=true | INSERT INTO t SELECT 2, n FROM t WHERE id = 2
+          false | noop=true        | INSERT INTO t SELECT 2, n FROM t RETURNING id
+          true  | noop=true        | insert into t (id, n) (select 1, 1) on conflict do nothing returning id
+          true  | noop=true        | INSERT INTO t SELECT * FROM (VALUES (1, 1)) AS v ON CONFLICT DO NOTHING
+          true  | noop=true        | INSERT INTO t VALUES (1, 1) UNION SELECT 1, 1 ON CONFLICT DO NOTHING
+          true  | noop=true        | WITH price AS (SELECT * FROM t WHERE id = 2) INSERT INTO t TABLE price
+          true  | batch=true       | INSERT INTO t SELECT 10 + :#id, n FROM t WHERE id = :#id
+          true  | noop=true        | INSERT INTO t VALUES (2, 2); INSERT INTO t SELECT 3, 3 WHERE false
+          false | noop=true        | INSERT INTO t VALUES (2, 2)
+          false | noop=true        | INSERT INTO t(id, n)VALUES(1, (SELECT 1))ON CONFLICT DO NOTHING
+          false | noop=true        | INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 1 WHERE false
+          false | noop=true        | DELETE FROM t WHERE id = 2
+          true  | noop=true        | MERGE INTO t USING (SELECT 2 AS id) AS s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = 1
+          false | noop=true        | MERGE INTO t USING (SELECT 1 AS id) AS s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = 1
+          """)
+  void anInsertOrAMergeThatChangesNoRowFailsFromEditionZeroTenOn(
+      boolean fails, String option, String sql, @TempDir Path dir) throws IOException {
+    int version =
+        new JdbcTemplate(database).queryForObject("SHOW server_version_num", Integer.class);
+    assumeTrue(version >= 150_000 || !sql.startsWith("MERGE"), "MERGE needs PostgreSQL 15");
+
+    assertFails(fails, current, option, sql, dir);
+    assertFails(false, older, option, sql, dir);
+  }
+
+  private static void assertFails(
+      boolean fails, Handlers handlers, String option, String sql, Path dir) throws IOException {
+    Path file = Files.writeString(dir.resolve("change.sql"), sql);
+    assertThat(handlers.load(dir, "- to: 'sql:file:%s?%s'".formatted(file, option))).isEmpty();
+
+    Exchange exchange = handlers.run(List.of(Map.of("id", 1), Map.of("id", 2)), Map.of());
 
     assertThat(String.valueOf(exchange.getException()))
         .contains(fails ? "allowNoRows=true" : "null");
