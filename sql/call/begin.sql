@@ -1,6 +1,7 @@
 -- Records the start of a message's call, and returns what is known about earlier attempts. Returns no row while the database is on hold.
 WITH attempt AS MATERIALIZED (
-  SELECT call_key, response, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
+  SELECT call_key, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
+         CASE WHEN octet_length(response) <= :smallResponse THEN response END AS response, octet_length(response) AS response_size,
          -- Only Twinbox 0.5.0 filled the column "lookups". It built requests differently, so a retry of its call could send a different request.
          -- Report the route as changed, which blocks the retry.
          route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,

@@ -46,7 +46,7 @@ final class BackfillCommand implements Runnable {
       names = "--max-events",
       paramLabel = "NUMBER",
       description =
-          "The maximum number of new events in the whole range (default: twinbox.produce.max-events with edition 0.9, and otherwise no limit)")
+          "The maximum number of new events in the whole range (default: twinbox.produce.max-events since edition 0.9, and otherwise no limit)")
   private Long maxEvents;
 
   private final ProduceCommand produce;

@@ -84,18 +84,32 @@ public final class Edition {
     return includes(settings, V0_7) && !settings.containsProperty(STAND_IN);
   }
 
-  /** Tells the user what would change for this folder with {@code twinbox.edition=0.9}. */
+  /** Tells the user what would change for this folder with the later editions. */
   public static Stream<Finding> changes(Environment settings) {
     Path dir = TopicSettings.folder(settings);
+    boolean hasCall = Folders.hasCall(dir);
     boolean hasLimit = Folders.hasQuery(dir) && isSet(settings, "twinbox.produce.max-events");
-    return Stream.of(
-            Folders.hasCall(dir) ? "a request with a missing field is not sent" : "",
-            Folders.hasCall(dir) ? "the local run calls nothing outside this machine" : "",
-            hasLimit ? "twinbox.produce.max-events also limits a backfill" : "")
-        .filter(change -> !change.isEmpty() && !includes(settings, V0_9))
-        .map(
-            change -> note(settings, "With twinbox.edition=0.9, " + change, "See docs/upgrade.md."))
-        .map(Finding::asNoteInEveryEdition);
+    return Stream.concat(
+        changes(
+            settings,
+            V0_9,
+            hasCall ? "a request with a missing field is not sent" : "",
+            hasCall ? "the local run calls nothing outside this machine" : "",
+            hasLimit ? "twinbox.produce.max-events also limits a backfill" : ""),
+        changes(
+            settings,
+            V0_10,
+            hasCall ? "a request with a null value is not sent" : "",
+            Folders.hasHandler(dir)
+                ? "a missing field in a statement, or a `split` over null, fails the message"
+                : ""));
+  }
+
+  private static Stream<Finding> changes(Environment settings, String edition, String... changes) {
+    return Stream.of(changes)
+        .filter(change -> !change.isEmpty() && !includes(settings, edition))
+        .map(change -> "With twinbox.edition=%s, %s".formatted(edition, change))
+        .map(change -> note(settings, change, "See docs/upgrade.md.").asNoteInEveryEdition());
   }
 
   public static Optional<Finding> missingStart(Environment settings) {

@@ -1,5 +1,6 @@
 package io.twinbox.consume;
 
+import jakarta.validation.constraints.AssertTrue;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
 import org.springframework.validation.annotation.Validated;
 
 /**
@@ -22,4 +24,12 @@ public record ConsumeProperties(
     @Min(1) int maxAttempts,
     boolean keepOrder,
     @DurationMin(millis = 10) @DurationMax(seconds = 5) Duration pollInterval,
-    @DurationUnit(ChronoUnit.SECONDS) @DurationMin(millis = 1) Duration lockTimeout) {}
+    @DurationUnit(ChronoUnit.SECONDS) @DurationMin(millis = 1) Duration lockTimeout,
+    DataSize maxResponseSize) {
+
+  /** Rejects very small sizes, because Spring reads a number without a unit as bytes. */
+  @AssertTrue(message = "max-response-size must be at least 1KB, with a unit, such as 10MB")
+  boolean isMaxResponseSizeUsable() {
+    return maxResponseSize != null && maxResponseSize.toKilobytes() >= 1;
+  }
+}

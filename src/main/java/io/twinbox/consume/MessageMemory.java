@@ -1,15 +1,12 @@
 package io.twinbox.consume;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.camel.WatchedStep;
-import java.io.IOException;
+import io.twinbox.handler.request.HeapEstimate;
 import java.util.Optional;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
@@ -30,14 +27,6 @@ class MessageMemory implements Processor {
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-  /** Heap bytes needed per payload byte, as decoding, parsing and SQL binding each make copies. */
-  private static final int COPIES = 8;
-
-  /** A parsed document needs at most this many times the memory of its text. */
-  private static final int MAX_GROWTH = 40;
-
-  private static final JsonFactory JSON = new JsonFactory();
-
   private final String presumeDead = SqlResources.read("sql/consume/presume-dead.sql");
   private final JdbcTemplate jdbc;
   final HeapShare share;
@@ -49,35 +38,9 @@ class MessageMemory implements Processor {
 
   /** Estimates the heap that a handler needs. Returns 0 for a payload too small to matter. */
   long neededFor(ByteString payload, int threads) {
-    long size = payload.size();
-    return size * MAX_GROWTH * threads < share.forPayloads()
+    return (long) payload.size() * HeapEstimate.MAX_GROWTH * threads < share.forPayloads()
         ? 0
-        : size * COPIES + parsedSize(payload);
-  }
-
-  /** Estimates the heap for a parsed JSON document's maps, lists and values, without their text. */
-  private static long parsedSize(ByteString payload) {
-    long bytes = 0;
-    try (JsonParser json = JSON.createParser(payload.newInput())) {
-      JsonToken previous = null;
-      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        bytes +=
-            switch (token) {
-              case START_OBJECT -> 60;
-              case FIELD_NAME -> previous == JsonToken.START_OBJECT ? 120 : 45;
-              case START_ARRAY -> 84;
-              case END_ARRAY -> previous == JsonToken.START_ARRAY ? -56 : 0;
-              case VALUE_STRING, VALUE_NUMBER_FLOAT -> 44;
-              case VALUE_NUMBER_INT -> json.getTextLength() > 2 ? 20 : 4;
-              default -> 0;
-            };
-        previous = token;
-      }
-      return bytes;
-    } catch (IOException e) {
-      // The payload is not JSON, so estimate from its size.
-      return Math.max(bytes, payload.size() * (long) COPIES);
-    }
+        : HeapEstimate.ofPayload(payload);
   }
 
   @Override
@@ -106,7 +69,7 @@ class MessageMemory implements Processor {
     boolean whole =
         body instanceof byte[] bytes && bytes.length == size
             || body instanceof String text && text.length() > size / 2;
-    return !whole || delivery.memory() - (COPIES - 2L) * size <= HEAP;
+    return !whole || delivery.memory() - (HeapEstimate.COPIES - 2L) * size <= HEAP;
   }
 
   private static String tooLarge(Delivery delivery) {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
@@ -123,7 +124,10 @@ final class ExpressionCheck {
               "the separator is a regular expression, in which `|` and `.` have a special meaning",
               "Write [|] or [.]."));
 
+  private static final Pattern VARIABLE = Pattern.compile("\\{variable\\.([\\w-]+)[}\\[.?]");
+
   private final CamelContext camel;
+  private final String sources;
   private final List<Finding> mistakes;
   private final List<Finding> warnings;
 
@@ -131,14 +135,12 @@ final class ExpressionCheck {
   private final Map<String, Boolean> isConstant = new HashMap<>();
 
   ExpressionCheck(
-      CamelContext camel,
-      List<ProcessorDefinition<?>> steps,
-      List<Finding> mistakes,
-      List<Finding> warnings) {
+      CamelContext camel, ReachableRoutes part, List<Finding> mistakes, List<Finding> warnings) {
     this.camel = camel;
     this.mistakes = mistakes;
     this.warnings = warnings;
-    for (ProcessorDefinition<?> step : steps) {
+    sources = part.files().stream().map(file -> file.source().text()).toList().toString();
+    for (ProcessorDefinition<?> step : Steps.of(part.routes())) {
       Steps.assignments(step)
           .forEach((name, value) -> isConstant.merge(name, isConstant(value), Boolean::logicalAnd));
       if (step instanceof ToDefinition to && to.getVariableReceive() != null) {
@@ -186,9 +188,22 @@ final class ExpressionCheck {
     }
     mistakes.addAll(find(REFUSED, kind, text, at));
     if (StrictMode.isOn(camel)) {
-      find(SURPRISING, kind, camel.resolvePropertyPlaceholders(written), at)
-          .forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
+      List<Finding> found = find(SURPRISING, kind, camel.resolvePropertyPlaceholders(written), at);
+      for (Matcher use = VARIABLE.matcher(written); use.find(); ) {
+        if (kind.equals("simple") && !mayBeSet(use.group(1))) {
+          String problem = "no step sets the variable `%s`, so it is null";
+          found.add(at.apply(problem.formatted(use.group(1)), "Correct its name."));
+        }
+      }
+      found.forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
     }
+  }
+
+  /** There are many ways to set a variable, so any other mention of its name in a route counts. */
+  private boolean mayBeSet(String variable) {
+    return variable.matches("request|response")
+        || isConstant.containsKey("variable." + variable)
+        || Pattern.compile("(?<!variable\\.)\\b" + variable + "\\b").matcher(sources).find();
   }
 
   private static List<Finding> find(

@@ -1,9 +1,11 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.request.HttpSteps;
+import io.twinbox.handler.request.RequiredValues;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -69,7 +71,7 @@ class HandlerGuard {
         new EndpointCheck(
             kind, camel, entries, dataSource, database, findings, warnings, statements);
     StepCheck steps = new StepCheck(camel, endpoints, findings);
-    ExpressionCheck expressions = new ExpressionCheck(camel, Steps.of(routes), findings, warnings);
+    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings, warnings);
     for (RouteDefinition route : routes) {
       check(route, camel, findings);
       for (ProcessorDefinition<?> step : Steps.withNested(route.getOutputs())) {
@@ -90,8 +92,18 @@ class HandlerGuard {
       }
     }
     statements.forEach(expressions::check);
+    for (Finding stop : StopCheck.find(part, camel)) {
+      if (Edition.includes(camel, Edition.V0_10)) {
+        findings.add(stop);
+      } else {
+        warnings.add(stop.asNoteInEveryEdition());
+      }
+    }
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
+    }
+    if (findings.isEmpty()) {
+      RequiredValues.addTo(camel, Steps.of(routes), kind == RouteFile.CALL);
     }
     return CamelErrors.withoutSecrets(camel, findings);
   }

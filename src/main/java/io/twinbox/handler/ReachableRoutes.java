@@ -4,8 +4,11 @@ import io.twinbox.files.Folders;
 import io.twinbox.handler.camel.Steps;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.EnrichDefinition;
@@ -30,12 +33,7 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
     List<String> taken = routes.stream().map(route -> Steps.entry(route, camel)).toList();
     others.removeIf(route -> taken.contains(Steps.entry(route, camel)));
     for (int i = 0; i < routes.size(); i++) {
-      List<String> targets =
-          Steps.withNested(routes.get(i).getOutputs()).stream()
-              .flatMap(step -> Stream.ofNullable(target(step)))
-              .map(uri -> Steps.name(uri, camel))
-              .filter(name -> name.startsWith("direct:"))
-              .toList();
+      List<String> targets = targets(Steps.withNested(routes.get(i).getOutputs()), camel);
       others.stream().filter(r -> targets.contains(Steps.entry(r, camel))).forEach(routes::add);
       others.removeAll(routes);
     }
@@ -43,6 +41,27 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
         further.stream()
             .filter(file -> file.hasOnlyBeans() || !Collections.disjoint(file.routes(), routes));
     return new ReachableRoutes(kind, Stream.concat(Stream.of(own), used).toList(), routes);
+  }
+
+  /** Returns the steps that run inside the given step, including those of the routes it invokes. */
+  Set<ProcessorDefinition<?>> below(ProcessorDefinition<?> parent, CamelContext camel) {
+    Set<ProcessorDefinition<?>> steps = new LinkedHashSet<>(Steps.withNested(parent.getOutputs()));
+    for (int size = -1; size < steps.size(); ) {
+      size = steps.size();
+      List<String> targets = targets(steps, camel);
+      steps.addAll(
+          Steps.of(routes.stream().filter(r -> targets.contains(Steps.entry(r, camel))).toList()));
+    }
+    return steps;
+  }
+
+  private static List<String> targets(
+      Collection<ProcessorDefinition<?>> steps, CamelContext camel) {
+    return steps.stream()
+        .flatMap(step -> Stream.ofNullable(target(step)))
+        .map(uri -> Steps.name(uri, camel))
+        .filter(name -> name.startsWith("direct:"))
+        .toList();
   }
 
   private static String target(ProcessorDefinition<?> step) {

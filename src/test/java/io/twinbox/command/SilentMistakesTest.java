@@ -10,15 +10,19 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests that twinbox.edition=0.9 reports user mistakes that would otherwise go unnoticed. */
+/** Tests that the editions 0.9 and 0.10 report user mistakes that would otherwise go unnoticed. */
 @Tag("slow")
 class SilentMistakesTest extends CommandTestBase {
 
   private static final String EDITION = "twinbox.edition=0.9\n";
+  private static final String LATEST = "twinbox.edition=0.10\n";
   private static final String REFUND =
       """
       {unmarshal: {json: {}}}, {setBody: {simple: '${map(total, ${body[totl]})}'}}, {to: '{{provider.url}}/refunds'}""";
@@ -75,6 +79,92 @@ class SilentMistakesTest extends CommandTestBase {
     assertThat(effects()).hasSize(30);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void aHandlerThatWouldSkipAPriceOrAFieldCausesADeadLetterThatIsAppliedOnceAfterTheFix(
+      int batchSize) throws IOException {
+    properties("", LATEST + "twinbox.consume.batch-size=" + batchSize);
+    jdbc.execute(
+        "CREATE TABLE price AS SELECT generate_series(1, 29) AS id; CREATE TABLE booked (id int, n int)");
+    String steps =
+        "to: 'sql:file:{{twinbox.topic-dir}}/post.sql', unmarshal: {json: {}}, to: 'sql:INSERT INTO booked SELECT id, :#${body[n]} FROM price WHERE id = :#id'";
+    route("", "handle", steps);
+    createTopicAndSubscription();
+    for (int id = 0; id < 30; id++) {
+      publish(
+          "{\"id\": %d%s}".formatted(id, id == 15 ? "" : ", \"n\": 1"),
+          Map.of("outbox_id", "event-" + id));
+    }
+
+    deploy();
+
+    eventually().until(() -> count("inbox_dead") == 2 && count("booked WHERE n = 1") == 28);
+    assertThat(rows("failures", "error").toString())
+        .contains("The INSERT changed no row", "${body[n]} is missing");
+
+    jdbc.execute("INSERT INTO price VALUES (0)");
+    route("", "handle", steps.replace(":#${body[n]}", "coalesce(:#${optional(${body[n]})}, 1)"));
+    deploy();
+    repair("inbox-replay --consumer=ledger");
+
+    eventually().until(() -> count("inbox_message") == 0);
+    assertThat(jdbc.queryForList("SELECT id FROM booked WHERE n = 1", Integer.class))
+        .hasSize(30)
+        .doesNotHaveDuplicates();
+    assertThat(effects()).hasSize(30);
+  }
+
+  @Test
+  void aTransferWhoseLookupFindsNoRowIsSentAfterTheRowIsAdded() throws IOException {
+    properties("", LATEST);
+    jdbc.execute("CREATE TABLE seller (account text)");
+    route(
+        "",
+        "call",
+        """
+        {to: '{{provider.url}}/charges'},
+        {to: {uri: 'sql:SELECT account FROM seller?outputType=SelectOne', variableReceive: account}},
+        {setBody: {simple: '${map(total, 5, to, ${variable.account})}'}}, {to: '{{provider.url}}/transfers'}"""
+            .replace("\n", " "));
+    provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
+    createTopicAndSubscription();
+    publish("{\"total\": 5}", Map.of("outbox_id", "a"));
+
+    deploy();
+
+    awaitDeadLetter();
+    assertThat(rows("failures", "error", "repairs").get(0))
+        .contains("${variable.account} is null", "call-answer")
+        .doesNotContain("call-never-made");
+
+    jdbc.execute("INSERT INTO seller VALUES ('acct_1')");
+    repair("inbox-replay --consumer=ledger");
+
+    eventually().until(() -> count("effect") == 1);
+    assertThat(provider.requests())
+        .extracting(request -> request.path() + " " + request.key())
+        .containsExactly("/charges a", "/charges a", "/transfers a");
+    assertThat(provider.requests().get(2).body()).contains("acct_1");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aStopInASplitIsANoteAndAWarningInTheLogUntilTheEditionIsRaised(CapturedOutput log)
+      throws IOException {
+    route("", "handle", "split: {simple: '${body}', steps: [stop: {}]}");
+    properties("", EDITION);
+    createTopicAndSubscription();
+
+    deploy();
+
+    assertThat(log).containsPattern("WARN.*this `stop` also skips");
+    assertThat(run("check", "--strict")).as("%s", out).isZero();
+    assertThat(out.toString()).containsPattern("note: .*this `stop` also skips");
+
+    properties("", LATEST);
+    assertThat(run("check")).isOne();
+  }
+
   @Test
   void aRequestThatReadsAMisspeltFieldIsSentOnlyAfterTheRouteIsCorrected() throws IOException {
     replayAfterFixing(REFUND);
@@ -121,21 +211,23 @@ class SilentMistakesTest extends CommandTestBase {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
-        "call | " + REFUND + " | The request was not sent"
+        "0.7 | 0.9 | handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
+        "0.7 | 0.9 | call | " + REFUND + " | The request was not sent",
+        "0.9 | 0.10 | handle | to: 'sql:INSERT INTO effect SELECT * FROM effect' | The INSERT changed no row",
+        "0.9 | 0.10 | call | setBody: {simple: '${list(${variable.response})}'}, to: '{{provider.url}}' | is null"
       })
   void aMistakeSuchAsAMissingFieldFailsATestOnlyIfTheProjectOptsInToStricterRules(
-      String route, String steps, String error) throws IOException {
+      String older, String edition, String route, String steps, String error) throws IOException {
     route("", route, steps);
     topicFile(
         "a.test.yaml",
         "- {name: It works, events: [payload: {total: 5}], expect: {pubsub_outbox_done: []}}");
-    properties("", "twinbox.edition=0.7");
+    properties("", "twinbox.edition=" + older);
     assertThat(run("test")).as("%s%s", out, err).isZero();
     assertThat(run("check", "--strict")).as("%s", out).isZero();
-    assertThat(out.toString()).containsPattern("note: .*twinbox.edition=0.9");
+    assertThat(out.toString()).containsPattern("note: .*twinbox.edition=" + edition);
 
-    properties("", EDITION);
+    properties("", "twinbox.edition=" + edition);
     assertThat(run("test")).isOne();
     assertThat(out.toString()).contains(error);
   }

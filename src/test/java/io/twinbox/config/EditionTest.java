@@ -11,11 +11,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 
 @Tag("slow")
@@ -65,6 +67,23 @@ class EditionTest extends TwinboxTest {
     topicFile("handle.camel.yaml", "- from: {uri: 'direct:handle', steps: [%s]}".formatted(step));
 
     assertThat(checkStrictly(0).contains("Begin the call with the same")).isEqualTo(isNoted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.10, 0.7, true, true",
+    "0.9, 0.10, true, true",
+    "0.9, 0.7, true, false",
+    "0.7, 0.6, false, false"
+  })
+  void editionZeroTenComesAfterZeroNineAndNoVariableLowersEither(
+      String inFile, String variable, boolean hasNine, boolean hasTen) throws IOException {
+    topicFile("topic.properties", "twinbox.edition=" + inFile);
+
+    Environment settings = TopicSettings.read(topicDir, Map.of(Edition.SETTING, variable));
+
+    assertThat(Edition.includes(settings, Edition.V0_9)).isEqualTo(hasNine);
+    assertThat(Edition.includes(settings, Edition.V0_10)).isEqualTo(hasTen);
   }
 
   @Test

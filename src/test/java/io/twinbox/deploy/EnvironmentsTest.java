@@ -39,7 +39,7 @@ class EnvironmentsTest {
     edit("topics/orders/query.sql", "FROM shop.", "FROM {{source.dataset}}.");
     append("topics/orders/topic.properties", "source.dataset=shop\n" + START);
     // Remove the edition setting, to imitate a consumer that Twinbox 0.6.0 has created.
-    edit(LEDGER + "topic.properties", "twinbox.edition=0.9", "");
+    edit(LEDGER + "topic.properties", "twinbox.edition=0.10", "");
     append(LEDGER + "topic.properties", "provider.url=https://provider.invalid\n");
   }
 

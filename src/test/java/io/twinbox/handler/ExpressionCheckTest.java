@@ -84,9 +84,10 @@ class ExpressionCheckTest {
       strings = {
         "filter: {simple: \"${header.type == 'refund'}\", steps: [log: a]}",
         "choice: {when: [{simple: \"${body[total] > 100}\", steps: [log: a]}]}",
-        "to: 'sql:SELECT :#${long:body[total]}'"
+        "to: 'sql:SELECT :#${long:body[total]}'",
+        "setVariable: {name: total, constant: 1}\n- to: 'sql:SELECT :#${variable.total}, :#${variable.totl}'"
       })
-  void conditionsAndStatementsAreCheckedToo(String step) {
+  void conditionsStatementsAndTheNamesOfVariablesAreCheckedToo(String step) {
     assertThat(check(step)).hasSize(1);
   }
 

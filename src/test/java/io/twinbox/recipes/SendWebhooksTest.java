@@ -46,7 +46,7 @@ class SendWebhooksTest extends TwinboxTest {
     Files.delete(topicDir.resolve("post.sql"));
     jdbc.execute(block("Store the URLs and secrets", "sql"));
     topicFile("sign.sql", block("Write the call", "sql"));
-    topicFile("topic.properties", "twinbox.edition=0.9\n" + block("Write the call", "properties"));
+    topicFile("topic.properties", "twinbox.edition=0.10\n" + block("Write the call", "properties"));
     topicFile("handle.camel.yaml", block("Record the delivery", "yaml"));
     healthy.answerWith(request -> new Answer(200, "ok"));
     refusing.answerWith(request -> new Answer(410, "gone"));

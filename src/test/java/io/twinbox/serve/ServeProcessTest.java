@@ -7,6 +7,7 @@ import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.testing.LargeResponses;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
@@ -186,6 +187,80 @@ class ServeProcessTest {
     assertThat(services.provider.requests().size()).isEqualTo(requests);
     assertThat(twinbox("reconcile", project.path("invoices").toString(), "--from=2026-01-01"))
         .contains("Balanced");
+  }
+
+  @Test
+  @Tag("slow")
+  void sixtyFourHugeResponsesAtOnceStopNeitherTheProcessNorAnotherConsumer() throws IOException {
+    assertResponsesAreRefused(400L << 20, "larger than twinbox.consume.max-response-size");
+  }
+
+  @Test
+  @Tag("long")
+  void aRaisedLimitDoesNotLetResponsesExhaustTheHeap() throws IOException {
+    project.set("orders/payments", "twinbox.consume.max-response-size=1GB");
+
+    assertResponsesAreRefused(30L << 20, "needs more than half of the heap");
+  }
+
+  private void assertResponsesAreRefused(long size, String error) throws IOException {
+    try (LargeResponses partner = new LargeResponses()) {
+      TwinboxProcess serve = serveWithResponses(partner.url(200, size, "chunked"));
+      partner.answerTogether(64);
+
+      putOrdersWithoutOrderingKeys(64);
+
+      eventually().until(() -> !serve.isAlive() || services.count("inbox_dead") == 64);
+      assertThat(serve.isAlive()).as(serve::output).isTrue();
+      eventually().until(() -> services.count("applied WHERE consumer = 'mail'") == 64);
+      assertThat(services.count("applied WHERE consumer = 'payments'")).isZero();
+      assertThat(services.count("inbox_dead WHERE last_error LIKE '%" + error + "%'"))
+          .isEqualTo(64);
+      assertThat(partner.keys).hasSize(64);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void sixtyFourResponsesJustBelowTheLimitAreParsedStoredAndLoadedAgain() throws IOException {
+    try (LargeResponses partner = new LargeResponses()) {
+      project.set("orders/payments", "twinbox.consume.max-attempts=1");
+      services.jdbc.execute(
+          "ALTER TABLE applied ADD CONSTRAINT fails CHECK (consumer <> 'payments')");
+      TwinboxProcess serve = serveWithResponses(partner.url(200, 10L << 20, "chunked"));
+      partner.answerTogether(64);
+
+      putOrdersWithoutOrderingKeys(64);
+
+      // The responses take turns, so wait for them in steps.
+      for (int stored : List.of(16, 32, 48, 64)) {
+        eventually().until(() -> !serve.isAlive() || services.count("inbox_dead") >= stored);
+      }
+      services.jdbc.execute("ALTER TABLE applied DROP CONSTRAINT fails");
+      twinbox("--consumer=payments", "inbox-replay", "--reason=INC-7", "--yes");
+
+      eventually().until(() -> !serve.isAlive() || services.count("applied") == 3 * 64);
+      assertThat(serve.isAlive()).as(serve::output).isTrue();
+      assertThat(partner.keys).hasSize(64);
+    }
+  }
+
+  /** Starts a service with the heap that the image has in a container of 1 GiB. */
+  private TwinboxProcess serveWithResponses(String url) throws IOException {
+    project.write(
+        "orders/payments/call.camel.yaml",
+        "- from: {uri: 'direct:call', steps: [to: '%s', unmarshal: {json: {}}]}".formatted(url));
+    services.variables.keySet().removeIf(name -> name.startsWith("PAYMENTS_"));
+    return start(
+            TwinboxProcess.command("serve", root.toString(), "--without=topics/invoices")
+                .with("_JAVA_OPTIONS", "-Xmx614m -XX:+ExitOnOutOfMemoryError"))
+        .ready();
+  }
+
+  private void putOrdersWithoutOrderingKeys(int count) {
+    services.jdbc.queryForList(
+        "SELECT outbox_put('orders', jsonb_build_object('n', n)) FROM generate_series(1, ?) AS n",
+        count);
   }
 
   @Test

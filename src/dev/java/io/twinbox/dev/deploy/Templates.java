@@ -111,9 +111,9 @@ public record Templates(
   private void askForStart() throws IOException {
     Path file = topicDir().resolve("topic.properties");
     String settings = TopicFile.read(file).stripTrailing() + "\n";
-    // If the folder already has a handler, set twinbox.edition to 0.7. The stricter rules of 0.9
+    // If the folder already has a handler, set twinbox.edition to 0.7. The rules of later editions
     // would change how that handler behaves.
-    String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_9;
+    String version = Folders.hasHandler(topicDir()) ? Edition.V0_7 : Edition.V0_10;
     String edition =
         settings.contains(Edition.SETTING) ? "" : Edition.SETTING + "=" + version + "\n";
     Files.writeString(file, settings + edition + read("query.properties"));

@@ -6,6 +6,7 @@ import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.CallException;
 import io.twinbox.handler.request.RequestSequence;
+import io.twinbox.handler.request.ResponseMemory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,9 +20,10 @@ import org.apache.hc.core5.http.HttpStatus;
  * Limits calls to an external service by handing out {@link Permit}s. A message that waits for a
  * permit occupies no worker, and is not acknowledged.
  *
- * <p>Each host has a {@link HostThrottle}. If a route uses several hosts, the host is not known in
+ * <p>Each host has a {@link HostThrottle}. If the message chooses the host, it is not known in
  * advance, so its limit is checked just before the request. A message over that limit is stored for
- * later. At-most-once calls also have a {@link LossLimit}.
+ * later. Hosts that the route names share one throttle, so that no call is postponed halfway.
+ * At-most-once calls also have a {@link LossLimit}.
  */
 public final class CallThrottle {
   private final InstantSource clock;
@@ -106,6 +108,7 @@ public final class CallThrottle {
    */
   public final class Permit implements RequestSequence.Throttle {
     private final boolean stored;
+    private final ResponseMemory memory = new ResponseMemory();
     private HostThrottle host = onlyHost;
     private String hostName = "the service";
     private Instant began;
@@ -163,6 +166,11 @@ public final class CallThrottle {
       }
     }
 
+    @Override
+    public void reserveHeap(long bytes) {
+      memory.reserve(bytes);
+    }
+
     String describePause() {
       synchronized (CallThrottle.this) {
         return host.describePause(clock.instant());
@@ -211,10 +219,11 @@ public final class CallThrottle {
     }
 
     /**
-     * Gives the permit back, so that another message can make a call. Does nothing if this call's
-     * outcome has already been recorded.
+     * Releases the memory of the call's responses. Also gives the permit back, so that another
+     * message can make a call, unless this call's outcome has already been recorded.
      */
     public void release() {
+      memory.release();
       synchronized (CallThrottle.this) {
         if (isSpent) {
           return;

@@ -12,9 +12,11 @@ import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.call.CallThrottle.Permit;
 import io.twinbox.handler.call.OpenCalls.CallRecord;
 import io.twinbox.handler.request.CallException;
+import io.twinbox.handler.request.HeapEstimate;
 import io.twinbox.handler.request.Lookups;
 import io.twinbox.handler.request.RequestRunner;
 import io.twinbox.handler.request.RequestSequence;
+import io.twinbox.handler.request.ResponseMemory;
 import java.time.Clock;
 import java.util.function.Consumer;
 import org.apache.camel.Message;
@@ -38,7 +40,8 @@ public class IdempotentCaller {
   public static final String RESPONSE = "response";
 
   private static final String SAFE_TO_REPLAY =
-      ". An earlier request has succeeded, and inbox-replay repeats it with the same key, which is safe";
+      ". An earlier request has succeeded, and inbox-replay repeats it with the same key, which is safe."
+          + " If you have to change the call instead, make the missing requests by hand, and run call-answer";
 
   private static final String FINISH_BY_HAND =
       "Look at the service, make the missing requests by hand, and run call-answer";
@@ -87,7 +90,7 @@ public class IdempotentCaller {
 
   @EventListener
   void use(ConsumerFolder folder) {
-    throttle.expectSeveralHosts(Hosts.areSeveral(folder.camel(), folder.callDefinitions()));
+    throttle.expectSeveralHosts(Hosts.comeFromData(folder.camel(), folder.callDefinitions()));
     keySuffix = KeySuffix.of(folder.camel(), folder.callDefinitions());
     routeVersion = folder.callRoutes().isEmpty() ? null : RouteVersion.of(folder);
     hasRoute = routeVersion != null;
@@ -146,6 +149,10 @@ public class IdempotentCaller {
       // Prefer the response in the call's record to the stored message's copy, because an operator
       // may have corrected it.
       outcome.response = recorded.response() == null ? outcome.response : recorded.response();
+      if (recorded.responseSize() > ResponseMemory.SMALL) {
+        permit.reserveHeap(recorded.responseSize() * HeapEstimate.MAX_GROWTH);
+        outcome.response = openCalls.response(message.key());
+      }
     }
     if (recorded == null || outcome.response != null) {
       return;

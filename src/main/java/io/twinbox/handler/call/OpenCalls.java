@@ -5,6 +5,7 @@ import io.twinbox.database.SqlResources;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.request.Lookups;
+import io.twinbox.handler.request.ResponseMemory;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.util.Map;
@@ -26,6 +27,7 @@ class OpenCalls {
   private final long repeatSeconds;
   private final boolean obeysHold;
   private final String begin = SqlResources.read("sql/call/begin.sql");
+  private final String response = SqlResources.read("sql/call/response.sql");
   private final String keepRows = SqlResources.read("sql/call/keep-rows.sql");
   private final String releaseRows = SqlResources.read("sql/call/release-rows.sql");
   private final String partlyDone = SqlResources.read("sql/call/partly-done.sql");
@@ -47,7 +49,8 @@ class OpenCalls {
    * earlier attempt whose outcome is unknown.
    *
    * @param key the idempotency key
-   * @param response the response to an earlier attempt, or null
+   * @param response the response to an earlier attempt, or null if there is none or it is large
+   * @param responseSize that response's size in bytes, or 0
    * @param firstMade the time of the open attempt
    * @param forgotten whether the service may not remember the open attempt's idempotency key
    * @param routeChanged whether another version of the route made the open attempt
@@ -65,6 +68,7 @@ class OpenCalls {
   record CallRecord(
       String key,
       String response,
+      long responseSize,
       String firstMade,
       boolean forgotten,
       boolean routeChanged,
@@ -90,6 +94,7 @@ class OpenCalls {
         .param("filesVersion", routeVersion.files(), Types.VARCHAR)
         .param("settingsVersion", settingsVersion)
         .param("oneSuffix", routeVersion.oneSuffix())
+        .param("smallResponse", ResponseMemory.SMALL)
         .param("obeysHold", obeysHold)
         .param("repeatSeconds", repeatSeconds)
         .query(
@@ -97,6 +102,7 @@ class OpenCalls {
                 new CallRecord(
                     row.getString("call_key"),
                     row.getString("response"),
+                    row.getLong("response_size"),
                     row.getString("first_made"),
                     row.getBoolean("forgotten"),
                     row.getBoolean("route_changed"),
@@ -112,6 +118,15 @@ class OpenCalls {
                     row.getString("doubt")))
         .optional()
         .orElse(null);
+  }
+
+  String response(String key) {
+    return jdbc.sql(response)
+        .params(Map.of("consumer", consumer, "key", key))
+        .query(String.class)
+        .optional()
+        .orElseThrow(
+            () -> new RetryException(Retry.SOON, "Another delivery has overtaken this call"));
   }
 
   Lookups.Database database(String key, CallRecord attempt, Lookups.Database tables) {

@@ -2,6 +2,7 @@ package io.twinbox.handler.camel;
 
 import com.google.common.base.CharMatcher;
 import io.twinbox.errors.StartupException;
+import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Html;
 import io.twinbox.handler.template.Names;
 import io.twinbox.handler.template.SimpleFunctions;
@@ -112,7 +113,23 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
       return super.createPredicate(text);
     }
     String condition = isStaticResource(text) ? loadResource(text) : text;
-    return new Parser(getCamelContext(), condition).parsePredicate();
+    Predicate predicate = new Parser(getCamelContext(), condition).parsePredicate();
+    return new Predicate() {
+      @Override
+      public void init(CamelContext camel) {
+        predicate.init(camel);
+      }
+
+      @Override
+      public boolean matches(Exchange exchange) {
+        return Absent.allowedIn(() -> predicate.matches(exchange));
+      }
+
+      @Override
+      public String toString() {
+        return predicate.toString();
+      }
+    };
   }
 
   private static final class Parser extends SimplePredicateParser {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.camel.CamelContext;
+import org.apache.camel.Expression;
 import org.apache.camel.component.language.LanguageEndpoint;
 import org.apache.camel.model.CatchDefinition;
 import org.apache.camel.model.ChoiceDefinition;
@@ -24,6 +26,7 @@ import org.apache.camel.model.SetVariablesDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.TryDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.SimpleExpression;
 import org.apache.camel.util.StringHelper;
 
 public final class Steps {
@@ -131,6 +134,14 @@ public final class Steps {
           Optional.of("${%s.%s}".formatted(value.getLanguage(), text(value)));
       default -> Optional.empty();
     };
+  }
+
+  /** Decorates an expression without changing the source text that the console shows. */
+  public static void decorate(
+      CamelContext camel, ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
+    Expression wrapped = wrapper.apply(value.createExpression(camel));
+    wrapped.init(camel);
+    value.setExpressionType(new SimpleExpression(wrapped));
   }
 
   public static String constant(ExpressionDefinition expression) {

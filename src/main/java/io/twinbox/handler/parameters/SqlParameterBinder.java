@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
 import io.twinbox.handler.parameters.SqlParameters.Placeholder;
+import io.twinbox.handler.template.Absent;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -127,6 +128,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   public List<Object> values(String sql, String jdbc, Exchange exchange, Object body)
       throws SQLException {
+    Absent.requireNoneForStatement(exchange);
     Parsed statement = parse(sql);
     int count = statement.parameters.all().size();
     List<Object> values = new ArrayList<>(count);

@@ -1,5 +1,7 @@
 package io.twinbox.handler.parameters;
 
+import io.twinbox.config.Edition;
+import io.twinbox.handler.template.Absent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,17 +60,37 @@ final class ValueSource {
           : headerOrVariable(exchange, body);
     }
     if (root == null) {
-      return evaluate(exchange, body);
+      return requiresFields(exchange) ? evaluateRequired(exchange, body) : evaluate(exchange, body);
     }
     // Read nested fields without Camel, which is slow, and fails if a parent field is null.
-    Object value = root.value(exchange, body);
+    Object value = root.evaluate(exchange, body);
+    boolean isMissing = value == null;
     for (int i = 0; i < keys.size() && value != null; i++) {
       if (value instanceof Map<?, ?> fields) {
         value = fields.get(keys.get(i));
+        isMissing = value == null && !fields.containsKey(keys.get(i));
       } else if (value instanceof List<?> list && isIndex(keys.get(i), list)) {
         value = list.get(Integer.parseInt(keys.get(i)));
       } else {
         return evaluate(exchange, body);
+      }
+    }
+    if (isMissing && requiresFields(exchange)) {
+      throw new Absent(name, true).inStatement();
+    }
+    return value;
+  }
+
+  private static boolean requiresFields(Exchange exchange) {
+    return Edition.includes(exchange.getContext(), Edition.V0_10);
+  }
+
+  private Object evaluateRequired(Exchange exchange, Object body) {
+    List<Absent> found = new ArrayList<>();
+    Object value = Absent.collect(found, () -> evaluate(exchange, body));
+    for (Absent absent : found) {
+      if (absent.isMissing()) {
+        throw absent.inStatement();
       }
     }
     return value;

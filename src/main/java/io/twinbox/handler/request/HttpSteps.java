@@ -1,16 +1,13 @@
 package io.twinbox.handler.request;
 
-import io.twinbox.config.Edition;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.camel.WatchedStep.Watcher;
-import io.twinbox.handler.template.Texts;
 import java.util.List;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
 import org.apache.camel.component.http.HttpComponent;
 import org.apache.camel.model.EnrichDefinition;
-import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetHeadersDefinition;
@@ -27,9 +24,6 @@ public final class HttpSteps {
   private HttpSteps() {}
 
   public static void addTo(CamelContext camel, Environment settings) {
-    if (Edition.includes(settings, Edition.V0_9)) {
-      camel.getCamelContextExtension().addInterceptStrategy(requiredFields());
-    }
     camel.getRegistry().bind("http-component", http(settings));
     camel.getRegistry().bind("https-component", http(settings));
     camel.getCamelContextExtension().addInterceptStrategy(callRequests());
@@ -63,15 +57,6 @@ public final class HttpSteps {
     };
   }
 
-  /** Detects when a step builds a header, variable, property or body from a missing field. */
-  private static InterceptStrategy requiredFields() {
-    return (camel, node, target, next) ->
-        node instanceof ProcessorDefinition<?> step
-                && !(Steps.assignments(step).isEmpty() && Steps.body(step).isEmpty())
-            ? new WatchedStep(target, onlyInCalls(exchange -> Texts.of(exchange).requireFields()))
-            : target;
-  }
-
   private static Watcher onlyInCalls(Watcher watcher) {
     return exchange ->
         RequestSequence.of(exchange) == null ? Watcher.NOTHING : watcher.before(exchange);
@@ -79,7 +64,8 @@ public final class HttpSteps {
 
   private static Watcher watcher(CamelContext camel, NamedNode step) {
     return switch (step.getShortName()) {
-      case "to" -> request(camel, ((ToDefinition) step).getUri());
+      case "to" ->
+          request(camel, ((ToDefinition) step).getUri(), ((ToDefinition) step).getVariableSend());
       case "log" -> LOG;
       case "enrich" -> enrich(camel, (EnrichDefinition) step);
       case "setHeader" -> headers(List.of((SetHeaderDefinition) step));
@@ -95,14 +81,14 @@ public final class HttpSteps {
     };
   }
 
-  private static Watcher request(CamelContext camel, String endpoint) {
+  private static Watcher request(CamelContext camel, String endpoint, String sentVariable) {
     String uri = EndpointHelper.resolveEndpointUriPropertyPlaceholders(camel, endpoint);
     if (!uri.startsWith("http")) {
       return uri.startsWith("log:") ? LOG : null;
     }
     RequestOptions options = RequestOptions.of(uri);
     return Credential.passedOn(
-        exchange -> RequestSequence.of(exchange).request(exchange, options)::end);
+        exchange -> RequestSequence.of(exchange).request(exchange, options, sentVariable)::end);
   }
 
   /**
@@ -110,7 +96,7 @@ public final class HttpSteps {
    * next request may send the resulting body, because it is no longer just a leftover response.
    */
   private static Watcher enrich(CamelContext camel, EnrichDefinition step) {
-    Watcher request = request(camel, step.getExpression().getExpression());
+    Watcher request = request(camel, step.getExpression().getExpression(), step.getVariableSend());
     if (request == null || step.getAggregationStrategy() == null) {
       return request;
     }

@@ -114,7 +114,7 @@ public final class LookupStep implements Processor {
     Object result = selectsOne ? singleResult(rows) : rows;
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
-      exchange.getMessage().setBody(result);
+      RequestSequence.of(exchange).setBodyFromLookup(exchange, result);
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
     }

@@ -2,32 +2,25 @@ package io.twinbox.handler.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongConsumer;
 import org.apache.camel.http.base.HttpOperationFailedException;
 import org.apache.hc.client5.http.classic.ExecChain;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
-import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.http.io.support.ClassicResponseBuilder;
-import org.apache.hc.core5.util.Timeout;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Records a request and its response inside the HTTP client. The Camel message does not reliably
@@ -35,26 +28,32 @@ import org.apache.hc.core5.util.Timeout;
  */
 public final class ObservedRequest {
 
-  private record Answer(ClassicHttpResponse head, Supplier<String> body) {}
+  private record Answer(ClassicHttpResponse head, Transfer body) {}
 
   public static final String NAME = "transfer";
 
   private static final String BASIC_ADVICE =
       ". If the client id and the secret are right, add the option oauth2BodyAuthentication=true (docs/connect-to-a-service.md#oauth2)";
 
+  /** Tokens reserve no memory, because other calls wait for them. So they have a low limit. */
+  private static final DataSize MAX_TOKEN_RESPONSE = DataSize.ofKilobytes(256);
+
   /** The current request, kept per thread because Camel passes no exchange to the HTTP client. */
   static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
 
   private final Consumer<ClassicHttpRequest> beforeSending;
+  private final LongConsumer reserveHeap;
   private String method;
   private boolean hasBody;
   private boolean connecting;
   private boolean awaitsToken;
   private String tokenResponse;
   private HttpOperationFailedException errorResponse;
+  private String tooLarge;
 
-  ObservedRequest(Consumer<ClassicHttpRequest> beforeSending) {
+  ObservedRequest(Consumer<ClassicHttpRequest> beforeSending, LongConsumer reserveHeap) {
     this.beforeSending = beforeSending;
+    this.reserveHeap = reserveHeap;
   }
 
   /** Returns whether the service may have received a request that has side effects. */
@@ -75,6 +74,11 @@ public final class ObservedRequest {
     return errorResponse;
   }
 
+  /** Describes a response that was too large, of which Camel got only the beginning, or null. */
+  String tooLarge() {
+    return tooLarge;
+  }
+
   /** Returns an interceptor that tracks whether a request is connecting (TCP, proxy or TLS). */
   static ExecChainHandler connecting(boolean begins) {
     return (request, scope, chain) -> {
@@ -89,7 +93,8 @@ public final class ObservedRequest {
       ExecChain.Scope scope,
       ExecChain chain,
       SharedToken token,
-      String audience)
+      String audience,
+      DataSize limit)
       throws IOException, HttpException {
     // A nested request is Camel fetching an OAuth2 token, just before it sends the main request.
     if (method != null) {
@@ -101,7 +106,11 @@ public final class ObservedRequest {
                 + URLEncoder.encode(audience, UTF_8);
         request.setEntity(new StringEntity(form, ContentType.APPLICATION_FORM_URLENCODED));
       }
-      SharedToken.Fetch fetch = () -> tokenIn(request, send(request, scope, chain));
+      SharedToken.Fetch fetch =
+          () ->
+              tokenIn(
+                  request,
+                  send(request, chain, new Transfer(scope, MAX_TOKEN_RESPONSE, bytes -> {})));
       tokenResponse = token == null ? fetch.run() : token.get(fetch);
       awaitsToken = false;
       return ClassicResponseBuilder.create(200)
@@ -111,9 +120,14 @@ public final class ObservedRequest {
     method = request.getMethod();
     hasBody = request.getEntity() != null;
     beforeSending.accept(request);
-    Answer answer = send(request, scope, chain);
+    Answer answer = send(request, chain, new Transfer(scope, limit, reserveHeap));
+    if (answer.body.excess() != null) {
+      tooLarge =
+          "The service answered %d, but its response %s"
+              .formatted(answer.head.getCode(), answer.body.excess());
+    }
     if (answer.head.getCode() >= 400) {
-      errorResponse = asFailure(answer.head, answer.body.get());
+      errorResponse = asFailure(answer.head, answer.body.text());
     }
     if (token != null && tokenResponse != null) {
       token.answered(tokenResponse, answer.head.getCode());
@@ -125,58 +139,26 @@ public final class ObservedRequest {
     if (answer.head.getCode() != 200) {
       boolean refusesBasic =
           request.containsHeader("Authorization")
-              && (answer.head.getCode() == 401 || answer.body.get().contains("invalid_client"));
+              && (answer.head.getCode() == 401 || answer.body.text().contains("invalid_client"));
       throw new IOException(
-          HttpFailure.describe(asFailure(answer.head, answer.body.get()))
+          HttpFailure.describe(asFailure(answer.head, answer.body.text()))
                   .replace("The service", "The token endpoint")
               + (refusesBasic ? BASIC_ADVICE : ""));
+    } else if (answer.body.excess() != null) {
+      throw new IOException("The token endpoint's response is too large to be a token");
     }
-    return answer.body.get();
+    return answer.body.text();
   }
 
-  private Answer send(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+  private Answer send(ClassicHttpRequest request, ExecChain chain, Transfer transfer)
       throws IOException, HttpException {
-    // Enforce a total deadline, because the HTTP client's timeout restarts with each byte received.
-    Timeout timeout = scope.clientContext.getRequestConfigOrDefault().getResponseTimeout();
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    if (Timeout.isPositive(timeout)) {
-      var unused =
-          done.orTimeout(timeout.toMilliseconds(), TimeUnit.MILLISECONDS)
-              .exceptionally(late -> ((Cancellable) scope.originalRequest).cancel());
+    ClassicHttpResponse response = transfer.send(request, chain);
+    if (connecting) {
+      throw new ConnectException(
+          "The proxy answered %d instead of connecting to the service"
+              .formatted(response.getCode()));
     }
-    try {
-      ClassicHttpResponse response = chain.proceed(request, scope);
-      byte[] body = buffer(response);
-      if (connecting) {
-        throw new ConnectException(
-            "The proxy answered %d instead of connecting to the service"
-                .formatted(response.getCode()));
-      }
-      return new Answer(response, () -> new String(body, UTF_8));
-    } catch (IOException | IllegalStateException e) {
-      if (done.isCompletedExceptionally()) {
-        throw new SocketTimeoutException(
-            "The request timed out after %d ms".formatted(timeout.toMilliseconds()));
-      }
-      throw e;
-    } finally {
-      done.complete(true);
-    }
-  }
-
-  private static byte[] buffer(ClassicHttpResponse response) throws IOException {
-    HttpEntity entity = response.getEntity();
-    if (entity == null) {
-      return new byte[0];
-    }
-    byte[] body = EntityUtils.toByteArray(entity);
-    response.setEntity(
-        new BasicHttpEntity(
-            new ByteArrayInputStream(body),
-            body.length,
-            ContentType.parseLenient(entity.getContentType()),
-            entity.getContentEncoding()));
-    return body;
+    return new Answer(response, transfer);
   }
 
   private static HttpOperationFailedException asFailure(ClassicHttpResponse response, String body) {

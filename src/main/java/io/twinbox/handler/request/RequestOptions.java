@@ -11,8 +11,11 @@ import java.util.stream.Stream;
  *
  * @param expectsConflict whether the URI lists 409 as a successful status
  * @param ownClient whether the URI replaces Twinbox's HTTP client
+ * @param ignoresBody whether the route does not get the response's body, so that its size is no
+ *     matter
  */
-record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> finalStatuses) {
+record RequestOptions(
+    boolean expectsConflict, boolean ownClient, boolean ignoresBody, List<Integer> finalStatuses) {
 
   static final String FINAL = "finalStatusCodes";
 
@@ -36,7 +39,10 @@ record RequestOptions(boolean expectsConflict, boolean ownClient, List<Integer> 
             .map(status -> finalStatus(status.strip()))
             .toList();
     return new RequestOptions(
-        ACCEPTS_409.matcher(uri).find(), OWN_CLIENT.matcher(uri).find(), statuses);
+        ACCEPTS_409.matcher(uri).find(),
+        OWN_CLIENT.matcher(uri).find(),
+        uri.contains("ignoreResponseBody=true"),
+        statuses);
   }
 
   /**

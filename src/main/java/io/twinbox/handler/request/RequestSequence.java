@@ -2,9 +2,11 @@ package io.twinbox.handler.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
+import io.twinbox.config.Edition;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
+import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +17,7 @@ import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
 import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
+import org.apache.camel.support.ExchangeHelper;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
@@ -33,6 +36,9 @@ public final class RequestSequence {
 
     /** Runs just before a request is sent, and throws if the call has to be postponed. */
     default void admit(String host, boolean mayPostpone) {}
+
+    /** Waits until the heap has room for this many more bytes of a large response. */
+    default void reserveHeap(long bytes) {}
   }
 
   private static final String PROPERTY = "call";
@@ -50,6 +56,13 @@ public final class RequestSequence {
       "The call's outcome is unknown, and it is not repeated: its idempotency key is built from a text with {{, which"
           + " Twinbox 0.9.0 and earlier could replace with a setting. Look at the service, then run call-answer or call-never-made";
 
+  private static final String ANSWER_BY_HAND =
+      ". The request has reached the service, so do not send it with a new key. Make any remaining requests by hand,"
+          + " and run call-answer with a response that the handler can use";
+
+  private static final String RAISE_LIMIT =
+      ". If the service has to send so much, raise that limit, and run inbox-replay, which uses the same keys";
+
   private final String key;
   private final boolean maybeBusy;
   private final boolean atMostOnce;
@@ -66,6 +79,12 @@ public final class RequestSequence {
   private boolean hasRequested;
   private boolean hasSent;
   private boolean hasSetBody;
+
+  /** The first absent value that a step has used. No request is sent after that. */
+  private Absent absent;
+
+  /** Whether a lookup has set the body. It sets null if it finds no row. */
+  private boolean isBodyOfLookup;
 
   /** A failure that ends the call, even if the route catches it. */
   private Exception fatal;
@@ -151,7 +170,8 @@ public final class RequestSequence {
     return localFailure;
   }
 
-  Request request(Exchange exchange, RequestOptions options) throws Exception {
+  /** Begins a request. If sentVariable is not null, it names the variable that is the body. */
+  Request request(Exchange exchange, RequestOptions options, String sentVariable) throws Exception {
     if (fatal == null
         && options.ownClient()
         && (atMostOnce
@@ -168,23 +188,39 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
-    String missing = Texts.of(exchange).missingField();
-    if (missing != null) {
-      throw abort(
-          new IllegalArgumentException(
-              "The request was not sent, because the field %1$s is missing. Correct its name, or write ${optional(%1$s)} if it may be missing"
-                  .formatted(missing)));
+    if (Edition.includes(exchange.getContext(), Edition.V0_10)) {
+      if (sentVariable != null && ExchangeHelper.getVariable(exchange, sentVariable) == null) {
+        withholdRequests(new Absent("${variable.%s}".formatted(sentVariable), false));
+      } else if (sentVariable == null
+          && isBodyOfLookup
+          && exchange.getMessage().getBody() == null) {
+        withholdRequests(new Absent("${body}", false));
+      }
+    }
+    if (absent != null) {
+      throw abort(absent.inRequest());
     }
     if (database.isRepeat() && Texts.of(exchange).keyMayDiffer()) {
       throw failLocally(new RetryException(Retry.NEVER, OTHER_KEY));
     }
     throttle.awaitSlot();
     hasRequested = true;
+    isBodyOfLookup = false;
     return new Request(exchange, options);
+  }
+
+  void withholdRequests(Absent value) {
+    absent = absent == null ? value : absent;
+  }
+
+  void setBodyFromLookup(Exchange exchange, Object result) {
+    exchange.getMessage().setBody(result);
+    isBodyOfLookup = true;
   }
 
   void setBody(Exchange exchange) {
     hasSetBody = true;
+    isBodyOfLookup = false;
     WithheldValues.of(exchange).keepBody(exchange);
   }
 
@@ -258,7 +294,8 @@ public final class RequestSequence {
     private final Exchange exchange;
     private final RequestOptions options;
     private final RequestMessage message;
-    private final ObservedRequest observed = new ObservedRequest(this::beforeSending);
+    private final ObservedRequest observed =
+        new ObservedRequest(this::beforeSending, throttle::reserveHeap);
     private List<String> identity;
 
     private Request(Exchange exchange, RequestOptions options) {
@@ -331,7 +368,25 @@ public final class RequestSequence {
     void end() {
       ObservedRequest.CURRENT.remove();
       recordOutcome();
+      if (observed.tooLarge() != null && !options.ignoresBody()) {
+        withholdResponse();
+      }
       message.prepareNextSteps(observed, payload);
+    }
+
+    /** Ends the call, so that no step and no handler gets a response that was cut off. */
+    private void withholdResponse() {
+      if (exchange.getException() != null) {
+        // The status is an error, and decides what happens to the message.
+        fatal = exchange.getException();
+        return;
+      }
+      String advice =
+          atMostOnce && mayHaveBeenMade
+              ? ""
+              : observed.isLookup() ? RAISE_LIMIT : ANSWER_BY_HAND + RAISE_LIMIT;
+      exchange.setException(
+          failLocally(new RetryException(Retry.NEVER, observed.tooLarge() + advice)));
     }
 
     private void recordOutcome() {

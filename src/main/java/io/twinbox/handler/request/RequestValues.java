@@ -140,10 +140,7 @@ final class RequestValues {
     }
   }
 
-  /** Decorates an expression without changing the source text that the console shows. */
   private void wrap(ExpressionDefinition value, UnaryOperator<Expression> wrapper) {
-    Expression wrapped = wrapper.apply(value.createExpression(camel));
-    wrapped.init(camel);
-    value.setExpressionType(new SimpleExpression(wrapped));
+    Steps.decorate(camel, value, wrapper);
   }
 }

@@ -25,8 +25,10 @@ import org.apache.hc.client5.http.classic.ExecChain.Scope;
 import org.apache.hc.client5.http.impl.ChainElement;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.apache.hc.core5.http.HttpHost;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Extends Camel's HTTP component to record each request, share OAuth2 tokens, and support the
@@ -45,11 +47,16 @@ final class WatchedClient extends HttpComponent {
   private final String standIn;
 
   private final List<String> allowedHosts;
+  private final DataSize maxResponse;
 
   WatchedClient(Environment settings) {
     standIn =
         Edition.includes(settings, Edition.V0_9) ? settings.getProperty(Edition.STAND_IN) : null;
     allowedHosts = List.of(settings.getProperty(Edition.ALLOWED_HOSTS, "").split(","));
+    maxResponse =
+        Binder.get(settings)
+            .bind("twinbox.consume.max-response-size", DataSize.class)
+            .orElse(DataSize.ofMegabytes(10));
   }
 
   @Override
@@ -139,7 +146,9 @@ final class WatchedClient extends HttpComponent {
         .addExecInterceptorFirst(
             ObservedRequest.NAME,
             (request, scope, chain) ->
-                ObservedRequest.CURRENT.get().execute(request, scope, chain, token, audience))
+                ObservedRequest.CURRENT
+                    .get()
+                    .execute(request, scope, chain, token, audience, maxResponse))
         .addExecInterceptorBefore(
             ChainElement.PROTOCOL.name(),
             "stand-in",

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
+import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
 /** A template's reference to a header or field, such as <code>${body[lines][0][sku]}</code>. */
@@ -16,7 +17,7 @@ record Field(String source, Expression root, List<String> keys) {
   /** Matches a reference to a field, unless {@code ?:} follows and gives the field a default. */
   private static final Pattern PATH =
       Pattern.compile(
-          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+)[^{}]*}(?!.* \\?: )");
+          "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+|(?=}))[^{}]*}(?!.* \\?: )");
 
   private static final Pattern HEADER = Pattern.compile("\\$\\{headers?[.:]([\\w-]+)}(?!.* \\?: )");
 
@@ -33,33 +34,36 @@ record Field(String source, Expression root, List<String> keys) {
     if (!path.lookingAt()) {
       return null;
     }
-    Expression root = camel.resolveLanguage("simple").createExpression("${" + path.group(1) + "}");
+    // Use Camel's own parser, because a Template for the root would look for its own root again.
+    Expression root =
+        new SimpleExpressionParser(camel, "${" + path.group(1) + "}", true, null).parseExpression();
     root.init(camel);
     return new Field(
         path.group(), root, KEY.matcher(path.group(2)).results().map(key -> key.group(1)).toList());
   }
 
   /**
-   * Returns whether the field is absent. An explicit null counts as present. A list index that is
-   * out of range is left for Camel to report.
+   * Returns whether the field is missing or null, or null if it has a value. A whole variable is
+   * never missing, because Camel cannot tell that from null. A list index that is out of range is
+   * left for Camel to report.
    */
-  boolean isMissing(Exchange exchange) {
+  Absent absence(Exchange exchange) {
     Object value = root.evaluate(exchange, Object.class);
     if (value == null) {
-      return true;
+      return new Absent(source, !keys.isEmpty());
     }
     for (String key : keys) {
       if (value instanceof Map<?, ?> fields) {
         if (!fields.containsKey(key)) {
-          return true;
+          return new Absent(source, true);
         }
         value = fields.get(key);
       } else if (value instanceof List<?> items && key.matches("\\d{1,9}")) {
-        value = Iterables.get(items, Integer.parseInt(key), null);
+        value = Iterables.get(items, Integer.parseInt(key), "out of range");
       } else {
-        return false;
+        break;
       }
     }
-    return false;
+    return value == null ? new Absent(source, false) : null;
   }
 }

@@ -1,6 +1,7 @@
 package io.twinbox.handler.template;
 
 import com.google.common.collect.ForwardingMap;
+import io.twinbox.config.Edition;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.language.simple.CollectionExpressionBuilder;
 import org.apache.camel.support.ExpressionAdapter;
+import org.apache.camel.support.LanguageSupport;
 import org.apache.camel.util.StringQuoteHelper;
 
 /**
@@ -102,13 +104,20 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
   private Expression optional(String text) {
     Field field = Field.of(camel, text);
-    if (field == null) {
+    if (!LanguageSupport.hasSimpleFunction(text)) {
       throw new IllegalArgumentException("`optional` needs a field: ${optional(${body[note]})}");
     }
     Expression value = argument(text);
+    // Older editions let Camel convert a null, which ${long:…} turns into 0.
+    boolean keepsNull = Edition.includes(camel, Edition.V0_10);
     return Texts.wrap(
         value,
-        exchange -> field.isMissing(exchange) ? null : value.evaluate(exchange, Object.class));
+        exchange -> {
+          Absent absent = field == null ? null : field.absence(exchange);
+          return absent != null && (absent.isMissing() || keepsNull)
+              ? null
+              : Absent.allowedIn(() -> value.evaluate(exchange, Object.class));
+        });
   }
 
   private Expression argument(String text) {

@@ -20,7 +20,8 @@ import org.apache.camel.support.builder.ExpressionBuilder;
 
 /**
  * An expression in Camel's Simple language. In a call, it records which parts of its result are
- * inserted values, so that they can be escaped. Outside a call, it delegates to Camel.
+ * inserted values, so that they can be escaped. Outside a call, it delegates to Camel. In both
+ * cases, it reports the {@link Absent} values that it uses.
  */
 public final class Template extends ExpressionAdapter {
 
@@ -38,8 +39,37 @@ public final class Template extends ExpressionAdapter {
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
 
+  /** Matches the operators and functions that test a value, and so may read an absent one. */
+  private static final Pattern TESTS = Pattern.compile("^\\$\\{(isEmpty|not)\\(| \\?(:|~>)? ");
+
   private record Node(
-      String source, Expression expression, boolean isLiteral, boolean isSetting, Field field) {}
+      String source,
+      Expression expression,
+      boolean isLiteral,
+      boolean isSetting,
+      boolean testsValues,
+      Field field) {
+
+    void reportAbsentField(Exchange exchange) {
+      Absent absent = field == null || testsValues ? null : field.absence(exchange);
+      if (absent != null) {
+        absent.report();
+      }
+    }
+
+    Object evaluate(Exchange exchange) {
+      Supplier<Object> evaluation = () -> expression.evaluate(exchange, Object.class);
+      if (!Absent.areCollected()) {
+        return evaluation.get();
+      }
+      reportAbsentField(exchange);
+      Object value = testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
+      if (value == null && !Absent.isIntended(source)) {
+        new Absent(source, false).report();
+      }
+      return value;
+    }
+  }
 
   private final Expression outsideCalls;
   private final Supplier<Parser> parsed;
@@ -72,7 +102,7 @@ public final class Template extends ExpressionAdapter {
   public <T> T evaluate(Exchange exchange, Class<T> type) {
     Texts texts = Texts.of(exchange);
     if (texts == null) {
-      return outsideCalls.evaluate(exchange, type);
+      return evaluateOutsideCalls(exchange, type);
     }
     parsed.get().initBlock.evaluate(exchange, Object.class);
     List<Node> nodes = parsed.get().parts;
@@ -83,14 +113,24 @@ public final class Template extends ExpressionAdapter {
     return exchange.getContext().getTypeConverter().convertTo(type, exchange, result);
   }
 
+  private <T> T evaluateOutsideCalls(Exchange exchange, Class<T> type) {
+    if (Absent.areCollected()) {
+      List<Node> nodes = parsed.get().parts;
+      nodes.forEach(node -> node.reportAbsentField(exchange));
+      if (nodes.stream().anyMatch(Node::testsValues)) {
+        return Absent.allowedIn(() -> outsideCalls.evaluate(exchange, type));
+      }
+    }
+    return outsideCalls.evaluate(exchange, type);
+  }
+
   @Override
   public String toString() {
     return outsideCalls.toString();
   }
 
   private static Object value(Node node, Exchange exchange) {
-    Texts.of(exchange).noteIfMissing(node.field, exchange);
-    Object value = node.expression.evaluate(exchange, Object.class);
+    Object value = node.evaluate(exchange);
     if (value instanceof String text
         && VARIABLE.matcher(node.source).lookingAt()
         && !Texts.of(exchange).buildsKey()) {
@@ -146,9 +186,15 @@ public final class Template extends ExpressionAdapter {
                 part,
                 node instanceof LiteralNode,
                 SETTING.matcher(source).lookingAt(),
+                !(node instanceof LiteralNode) && TESTS.matcher(outer(source)).find(),
                 Field.of(camelContext, source)));
       }
       return ExpressionBuilder.constantExpression("");
+    }
+
+    /** Returns a function's text without its arguments' functions, which are nodes of their own. */
+    private static String outer(String source) {
+      return source.replaceAll("(?!^)" + Names.FUNCTION, "_");
     }
   }
 }

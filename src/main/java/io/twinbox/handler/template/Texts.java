@@ -38,8 +38,6 @@ public final class Texts {
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
   private boolean buildsKey;
   private boolean keyMayDiffer;
-  private boolean requiresFields;
-  private String missingField;
 
   private Texts() {}
 
@@ -96,7 +94,7 @@ public final class Texts {
         });
   }
 
-  static Expression wrap(Expression original, Function<Exchange, Object> evaluation) {
+  public static Expression wrap(Expression original, Function<Exchange, Object> evaluation) {
     return new ExpressionAdapter() {
       @Override
       public void init(CamelContext camel) {
@@ -118,22 +116,6 @@ public final class Texts {
   /** Returns the literal and inserted parts of a rendered template, or null for other values. */
   Piece find(Object value) {
     return value == null ? null : known.get(value);
-  }
-
-  /** Starts tracking the missing fields that templates read. Run the returned action to stop. */
-  public Runnable requireFields() {
-    requiresFields = true;
-    return () -> requiresFields = false;
-  }
-
-  void noteIfMissing(Field field, Exchange exchange) {
-    if (requiresFields && missingField == null && field != null && field.isMissing(exchange)) {
-      missingField = field.source();
-    }
-  }
-
-  public String missingField() {
-    return missingField;
   }
 
   boolean buildsKey() {

@@ -78,6 +78,24 @@ class TenantHostsTest extends TwinboxTest {
   }
 
   @Test
+  void aCallToTwoFixedHostsIsNotPostponedHalfway() throws IOException {
+    topicFile(
+        "call.camel.yaml",
+        "- from: {uri: 'direct:call', steps: [to: '%s/tax', to: '%s/charges']}"
+            .formatted(healthy.url(), limited.url()));
+    limited.answerWith(request -> new Answer(429, "", Map.of("Retry-After", "2")));
+    start("consume");
+    webhooks(limited, "refused-", 3);
+    eventually().until(() -> count("inbox_message") == 3);
+    limited.answerWith(request -> new Answer(200, "ok"));
+
+    webhooks(limited, "later-", 10);
+
+    eventually().until(() -> count("effect") == 13);
+    assertThat(healthy.requests()).hasSameSizeAs(limited.requests());
+  }
+
+  @Test
   void databaseErrorsWhileRecordingCallsDoNotThrottleLaterCalls() {
     jdbc.execute("ALTER TABLE transactional_inbox_call ADD CHECK (idempotency_key LIKE 'sent%')");
     start("consume", "twinbox.consume.repeat-call=0s", "twinbox.consume.max-attempts=1");

@@ -1,0 +1,143 @@
+package io.twinbox.handler;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
+import io.twinbox.testing.Handlers;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.apache.camel.Exchange;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.env.MockEnvironment;
+
+/** Tests that, with edition 0.10, a handler does not skip a value or a step by accident. */
+class SkippedWorkTest {
+
+  private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
+
+  @AutoClose private static final Handlers OLDER = withEdition("0.9");
+  @AutoClose private static final Handlers CURRENT = withEdition("0.10");
+
+  private static final String PARSE = "- unmarshal: {json: {}}\n- ";
+  private static final String PAYLOAD =
+      """
+      {"amount": {"cents": 5}, "none": null, "lines": [{"sku": 1}], "gaps": [1, null], "empty": []}""";
+
+  @TempDir Path dir;
+
+  private static Handlers withEdition(String edition) {
+    return new Handlers(new MockEnvironment().withProperty("twinbox.edition", edition), DATABASE);
+  }
+
+  @BeforeAll
+  static void createProcedure() {
+    new JdbcTemplate(DATABASE).execute("CREATE PROCEDURE book(int) LANGUAGE sql AS ''");
+  }
+
+  /** Returns the handler's error, or else "applied". */
+  private String outcome(Handlers handlers, String steps) {
+    handlers.load(dir, PARSE + steps.replace(" THEN ", "\n- "));
+    Exchange result = handlers.run(PAYLOAD.getBytes(UTF_8), Map.of());
+    return result.isFailed() ? Causes.describe(result.getException()) : "applied";
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ${body[amount][cnets]}   | to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body[lines][0][skus]}  | to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body[a b]}             | to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${header.type}           | to: "sql:SELECT CAST(:#VALUE AS text)"
+          ${body[naem]}            | to: "sql:SELECT CAST(:#${trim(VALUE)} AS text)"
+          ${variable.row[price]}   | to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body[skus]}            | setBody: {simple: "${body[lines]}"} THEN to: "sql:CALL book(:#VALUE)?batch=true"
+          ${body[totl]}            | setVariable: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#${variable.a} AS int)"
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#a AS int)"
+          ${body[totl]}            | setBody: {simple: "${map(a, VALUE)}"} THEN to: "sql:SELECT CAST(:#a AS int)"
+          ${body[liens]}           | split: {simple: "VALUE", steps: [log: a]}
+          ${body[none]}            | split: {simple: "VALUE", steps: [log: a]}
+          ${body[gaps]}            | split: {simple: "VALUE", steps: [log: a]}
+          ${body[liens]}           | split: {simple: "${distinct(VALUE)}", steps: [log: a]}
+          ${variable.liens}        | split: {simple: "VALUE", steps: [log: a]}
+          """)
+  void anAbsentValueEntersAStatementOrASplitOnlyIfItIsOptional(String value, String steps) {
+    String optional = "${optional(%s)}".formatted(value);
+
+    assertThat(outcome(CURRENT, steps.replace("VALUE", value)))
+        .contains("because " + value, "Fix the data first", optional);
+    assertThat(outcome(CURRENT, steps.replace("VALUE", optional))).isEqualTo("applied");
+    assertThat(outcome(OLDER, steps.replace("VALUE", value))).isEqualTo("applied");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "to: 'sql:SELECT CAST(:#${body[none]} AS int), CAST(:#${body[none][a]} AS int), CAST(:#none AS int)'",
+        "to: 'sql:SELECT CAST(:#${variable.response} AS text)'",
+        "to: 'sql:SELECT CAST(:#${iif(${body[totl]} == null,0,${body[totl]})} AS int)'",
+        "setHeader: {name: a, simple: '${body[none]}'} THEN to: 'sql:SELECT CAST(:#${header.a} AS int)'",
+        "setVariable: {name: a, simple: '${body[totl]} ?: 0'} THEN to: 'sql:SELECT 1'",
+        "setVariable: {name: unused, simple: '${body[totl]}'} THEN log: '${body[totl]}'",
+        "split: {simple: '${body[empty]}', steps: [log: a]}"
+      })
+  void anExplicitNullADefaultAndAnEmptyListAreValues(String steps) {
+    assertThat(outcome(CURRENT, steps)).isEqualTo("applied");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "split: {simple: '${body[lines]}', steps: [filter: {simple: '${body[sku]} == 0', steps: [stop: {}]}]}",
+        "multicast: {steps: [stop: {}, log: a]}",
+        "split: {simple: '${body[lines]}', steps: [to: 'direct:line']}",
+        "multicast: {steps: [enrich: {constant: 'direct:skip'}]}"
+      })
+  void aStopBelowASplitOrAMulticastIsRefusedAndOlderEditionsGetANote(String steps)
+      throws IOException {
+    writeRoutesThatStop();
+
+    assertThatThrownBy(() -> outcome(CURRENT, steps))
+        .hasMessageContaining("this `stop` also skips the remaining parts")
+        .hasMessageContaining("`filter`");
+    assertThat(OLDER.load(dir, PARSE + steps))
+        .filteredOn(note -> note.problem().contains("`stop`"))
+        .singleElement()
+        .matches(Finding::staysNote);
+  }
+
+  @Test
+  void aStopAfterASplitIsAllowed() throws IOException {
+    writeRoutesThatStop();
+
+    assertThat(
+            outcome(
+                CURRENT, "split: {simple: '${body[lines]}', steps: [log: a]} THEN to: direct:line"))
+        .isEqualTo("applied");
+  }
+
+  private void writeRoutesThatStop() throws IOException {
+    Files.writeString(
+        dir.resolve("lines.camel.yaml"),
+        """
+        - from: {uri: 'direct:line', steps: [to: 'direct:skip']}
+        - from: {uri: 'direct:skip', steps: [stop: {}]}
+        """);
+  }
+}
