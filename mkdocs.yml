@@ -93,6 +93,7 @@ nav:
   - Appendix:
       - Versions:
           - source/CHANGELOG.md
+          - upgrade-from-0.9.md
           - upgrade-from-0.8.md
           - upgrade-from-0.7.md
           - upgrade-from-0.6.md
