@@ -89,27 +89,19 @@ public final class Edition {
     Path dir = TopicSettings.folder(settings);
     boolean hasCall = Folders.hasCall(dir);
     boolean hasLimit = Folders.hasQuery(dir) && isSet(settings, "twinbox.produce.max-events");
-    return Stream.concat(
-        changes(
-            settings,
-            V0_9,
-            hasCall ? "a request with a missing field is not sent" : "",
-            hasCall ? "the local run calls nothing outside this machine" : "",
-            hasLimit ? "twinbox.produce.max-events also limits a backfill" : ""),
-        changes(
-            settings,
-            V0_10,
-            hasCall ? "a request with a null value is not sent" : "",
-            Folders.hasHandler(dir)
-                ? "a missing field in a statement, or a `split` over null, fails the message"
-                : ""));
+    return Stream.of(
+            change(settings, hasCall, V0_9, "a request with a missing field is not sent"),
+            change(settings, hasCall, V0_9, "the local run calls nothing outside this machine"),
+            change(settings, hasLimit, V0_9, "twinbox.produce.max-events also limits a backfill"),
+            change(settings, hasCall, V0_10, "a request with a null value is not sent"))
+        .flatMap(Optional::stream);
   }
 
-  private static Stream<Finding> changes(Environment settings, String edition, String... changes) {
-    return Stream.of(changes)
-        .filter(change -> !change.isEmpty() && !includes(settings, edition))
-        .map(change -> "With twinbox.edition=%s, %s".formatted(edition, change))
-        .map(change -> note(settings, change, "See docs/upgrade.md.").asNoteInEveryEdition());
+  private static Optional<Finding> change(
+      Environment settings, boolean applies, String edition, String change) {
+    String problem = "With twinbox.edition=%s, %s".formatted(edition, change);
+    return Optional.of(note(settings, problem, "See docs/upgrade.md.").asNoteInEveryEdition())
+        .filter(note -> applies && !includes(settings, edition));
   }
 
   public static Optional<Finding> missingStart(Environment settings) {

@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.Edition;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
@@ -182,7 +183,11 @@ record EndpointCheck(
       // Stream rows on the handler's connection, because a new one would miss uncommitted changes.
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
     }
-    sql.setPrepareStatementStrategy(new SqlParameterBinder('#'));
+    SqlParameterBinder binder = new SqlParameterBinder('#');
+    if (sql.isBatch() && Edition.includes(camel, Edition.V0_10)) {
+      binder.requireList();
+    }
+    sql.setPrepareStatementStrategy(binder);
     // Set a dummy parameter count, or Camel would ask PostgreSQL for it on every message.
     // SqlParameterBinder counts the parameters itself.
     sql.setParametersCount(1);

@@ -1,19 +1,21 @@
 package io.twinbox.handler;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictMode;
+import io.twinbox.handler.parameters.SqlParameters.Placeholder;
 import io.twinbox.handler.template.Names;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.SplitDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 import org.apache.camel.model.language.SimpleExpression;
@@ -48,6 +50,11 @@ final class ExpressionCheck {
   private static final String RUNS_TEXT =
       "whoever writes a text in the message could use this step to read any secret, because ";
 
+  private static final String DROPS_DECIMALS =
+      "this conversion drops decimals, so 100.75 becomes 100";
+  private static final String KEEP_DECIMALS =
+      "Write ${minorUnits(${body[quantity]}, 0)}, which rejects decimals.";
+
   private static final List<Rule> REFUSED =
       List.of(
           new Rule(
@@ -72,7 +79,7 @@ final class ExpressionCheck {
               "Write the argument in quotes."),
           new Rule(
               "simple",
-              "START\\w[^{}]*\\([^{}]*FUNCTION(?:[^{}'\"]|'[^{}']*'|\"[^{}\"]*\")*+['\"][^{}'\"]*DATA.*\\s\\?\\s",
+              "START(?:FUNCTION|[^{}])*?START\\w[^{}]*\\([^{}]*FUNCTION(?:[^{}'\"]|'[^{}']*'|\"[^{}\"]*\")*+['\"][^{}'\"]*DATA.*\\s\\?\\s",
               RUNS_TEXT + "Camel runs a quoted value inside a function before `?`",
               "Remove the quotes around the value, or use `iif`."));
 
@@ -85,7 +92,7 @@ final class ExpressionCheck {
               "Close the braces first: ${header.type} == 'refund'."),
           new Rule(
               "simple",
-              "DATA(?:[^{}()\\[?]|\\[[^\\]]*])*?(?:\\*|\\s[/+%-]\\s)[^{}?]*}|^(?=DATA)FUNCTION\\s*\\*\\s*(?:[\\d.]+|FUNCTION)$",
+              "DATA(?:[^{}()\\[?]|\\[[^\\]]*])*?(?:\\*|\\s[/+%-]\\s)[^{}?]*}|^(?=DATA)FUNCTION(?:\\s*\\*\\s*|\\s\\+\\s)(?:[\\d.]+|FUNCTION)$",
               "`simple` does not calculate, so the result is null or a text",
               "Calculate in SQL. For cents, write ${minorUnits(${body[total]}, EUR)}."),
           new Rule(
@@ -100,7 +107,7 @@ final class ExpressionCheck {
               "Write ${iif(${body[rate]} != null,${body[rate]},19)}."),
           new Rule(
               "simple",
-              "\\s\\|\\|\\s.*\\s&&\\s",
+              "\\s\\|\\|\\s+START.*\\s&&\\s+START",
               "Camel reads `A || B && C` from left to right, as `(A || B) && C`",
               "If that is what you mean, test C in a `filter` of its own. Otherwise, write `B && C || A`."),
           new Rule(
@@ -111,8 +118,13 @@ final class ExpressionCheck {
           new Rule(
               "simple",
               "START(?:int|integer|long):(?:body|header|variable|exchangeProperty)|STARTconvertTo\\((?:ARGUMENT,)?\\s*(?:int|long|Integer|Long)\\)",
-              "this conversion drops decimals, so 100.75 becomes 100",
-              "Write ${minorUnits(${body[quantity]}, 0)}, which rejects decimals."),
+              DROPS_DECIMALS,
+              KEEP_DECIMALS),
+          new Rule(
+              "resultType=(java.lang.)?(int|long|Integer|Long)",
+              "^START(?:body|header|variable|exchangeProperty)",
+              DROPS_DECIMALS,
+              KEEP_DECIMALS),
           new Rule(
               "simple",
               "START(?:FUNCTION|[^{}?])*?\\s(?:[<>]=?\\s|[!=]=\\s+[\\d-])(?:FUNCTION|[^{}?])*+(?<=\\s)\\?\\s",
@@ -124,86 +136,87 @@ final class ExpressionCheck {
               "the separator is a regular expression, in which `|` and `.` have a special meaning",
               "Write [|] or [.]."));
 
-  private static final Pattern VARIABLE = Pattern.compile("\\{variable\\.([\\w-]+)[}\\[.?]");
+  private static final Pattern ONLY_DATA = Pattern.compile(Rule.expand("ONLY_DATA"));
 
   private final CamelContext camel;
-  private final String sources;
   private final List<Finding> mistakes;
   private final List<Finding> warnings;
 
-  /** Tells for each variable and property whether the route sets it to nothing but constants. */
-  private final Map<String, Boolean> isConstant = new HashMap<>();
+  /** The expressions that the routes assign to each variable and property. */
+  private final Multimap<String, String> assigned = LinkedHashMultimap.create();
 
   ExpressionCheck(
       CamelContext camel, ReachableRoutes part, List<Finding> mistakes, List<Finding> warnings) {
     this.camel = camel;
     this.mistakes = mistakes;
     this.warnings = warnings;
-    sources = part.files().stream().map(file -> file.source().text()).toList().toString();
     for (ProcessorDefinition<?> step : Steps.of(part.routes())) {
-      Steps.assignments(step)
-          .forEach((name, value) -> isConstant.merge(name, isConstant(value), Boolean::logicalAnd));
+      Steps.assignments(step).forEach((name, value) -> assigned.put(name, origin(value)));
       if (step instanceof ToDefinition to && to.getVariableReceive() != null) {
-        isConstant.put("variable." + to.getVariableReceive(), false);
+        assigned.put("variable." + to.getVariableReceive(), "${body}");
       }
     }
     // A header that the route has not set yet may be an attribute of the message.
-    isConstant.keySet().removeIf(name -> name.startsWith("header."));
+    assigned.keySet().removeIf(name -> name.startsWith("header."));
   }
 
-  private static boolean isConstant(ExpressionDefinition value) {
-    return !Steps.text(value).isEmpty() && Steps.constant(value) != null;
+  /** Returns what a value is made of. Assumes that a language such as XPath reads the body. */
+  private static String origin(ExpressionDefinition value) {
+    return value != null && value.getLanguage().equals("constant")
+        ? "constant"
+        : Steps.asSimple(value).orElse("${body}");
   }
 
   void check(ProcessorDefinition<?> step) {
     BiFunction<String, String, Finding> at = (problem, remedy) -> Finding.at(step, problem, remedy);
     for (ExpressionDefinition value : Steps.expressions(step)) {
       check(value.getLanguage(), Steps.text(value), at);
-      if (value instanceof SimpleExpression simple && "true".equals(simple.getNested())) {
-        check("nested", Steps.text(value), at);
+      if (value instanceof SimpleExpression simple) {
+        check("true".equals(simple.getNested()) ? "nested" : "", Steps.text(value), at);
+        check("resultType=" + simple.getResultTypeName(), Steps.text(value), at);
       } else if (value instanceof TokenizerExpression tokenize && tokenize.getToken() != null) {
         check("simple", "${split(%s)}".formatted(tokenize.getToken()), at);
       }
     }
-    // Assume that an expression in another language reads the body.
-    Steps.assignments(step)
-        .forEach((name, value) -> check(name, Steps.asSimple(value).orElse("${body}"), at));
+    Steps.assignments(step).forEach((name, value) -> check(name, origin(value), at));
+    if (step instanceof SplitDefinition) {
+      noteChange("this `split` finds no list", at);
+    }
   }
 
   void check(Statement statement) {
-    statement.placeholders().all().stream()
-        .filter(value -> value.name() != null)
-        .forEach(
-            value ->
-                check(
-                    "simple",
-                    value.name(),
-                    (problem, remedy) -> statement.at(value.start(), problem, remedy)));
-  }
-
-  private void check(String kind, String written, BiFunction<String, String, Finding> at) {
-    String text = written;
-    for (Map.Entry<String, Boolean> name : isConstant.entrySet()) {
-      text = name.getValue() ? text.replace("${" + name.getKey() + "}", "own") : text;
-    }
-    mistakes.addAll(find(REFUSED, kind, text, at));
-    if (StrictMode.isOn(camel)) {
-      List<Finding> found = find(SURPRISING, kind, camel.resolvePropertyPlaceholders(written), at);
-      for (Matcher use = VARIABLE.matcher(written); use.find(); ) {
-        if (kind.equals("simple") && !mayBeSet(use.group(1))) {
-          String problem = "no step sets the variable `%s`, so it is null";
-          found.add(at.apply(problem.formatted(use.group(1)), "Correct its name."));
-        }
+    for (Placeholder value : statement.placeholders().all()) {
+      BiFunction<String, String, Finding> at =
+          (problem, remedy) -> statement.at(value.start(), problem, remedy);
+      String text = Objects.toString(value.name(), "");
+      check("simple", text, at);
+      if (text.matches("\\$\\{(body\\[|header|variable\\.(?!re(quest|sponse))).*")) {
+        noteChange(text + " is missing", at);
       }
-      found.forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
     }
   }
 
-  /** There are many ways to set a variable, so any other mention of its name in a route counts. */
-  private boolean mayBeSet(String variable) {
-    return variable.matches("request|response")
-        || isConstant.containsKey("variable." + variable)
-        || Pattern.compile("(?<!variable\\.)\\b" + variable + "\\b").matcher(sources).find();
+  private void noteChange(String condition, BiFunction<String, String, Finding> at) {
+    if (StrictMode.isOn(camel) && !Edition.includes(camel, Edition.V0_10)) {
+      String change = "with twinbox.edition=0.10, the message fails if " + condition;
+      String remedy = "If that is expected, put ${optional(…)} around the value.";
+      warnings.add(at.apply(change, remedy).asNoteInEveryEdition());
+    }
+  }
+
+  private void check(String kind, String text, BiFunction<String, String, Finding> at) {
+    // A variable may hold the route's own text. If it has several values, assume the worst.
+    String expanded = text;
+    for (String name : assigned.keySet()) {
+      if (assigned.get(name).stream().noneMatch(ONLY_DATA.asMatchPredicate())) {
+        expanded = expanded.replace("${" + name + "}", String.join("", assigned.get(name)));
+      }
+    }
+    mistakes.addAll(find(REFUSED, kind, expanded, at));
+    if (StrictMode.isOn(camel)) {
+      find(SURPRISING, kind, camel.resolvePropertyPlaceholders(text), at)
+          .forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
+    }
   }
 
   private static List<Finding> find(

@@ -92,13 +92,15 @@ class HandlerGuard {
       }
     }
     statements.forEach(expressions::check);
-    for (Finding stop : StopCheck.find(part, camel)) {
+    for (Finding stop : StopCheck.below("split|multicast", part, camel)) {
       if (Edition.includes(camel, Edition.V0_10)) {
         findings.add(stop);
       } else {
         warnings.add(stop.asNoteInEveryEdition());
       }
     }
+    StopCheck.below("loop", part, camel)
+        .forEach(stop -> warnings.add(stop.asNoteBefore(Edition.V0_10)));
     if (findings.isEmpty() && kind == RouteFile.CALL) {
       HttpSteps.prepare(camel, routes);
     }

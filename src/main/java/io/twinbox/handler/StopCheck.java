@@ -7,16 +7,17 @@ import org.apache.camel.CamelContext;
 import org.apache.camel.model.StopDefinition;
 
 /**
- * Finds a {@code stop} below a {@code split} or {@code multicast}. It looks as if it skips one
- * part, but it also ends the remaining parts, because {@link StepCheck} sets stopOnException.
+ * Finds a {@code stop} below a step that has several parts. It looks as if it skips one part, but
+ * it also ends the remaining parts. In a {@code split}, {@link StepCheck}'s stopOnException does
+ * that.
  */
 final class StopCheck {
 
   private StopCheck() {}
 
-  static List<Finding> find(ReachableRoutes part, CamelContext camel) {
+  static List<Finding> below(String steps, ReachableRoutes part, CamelContext camel) {
     return Steps.of(part.routes()).stream()
-        .filter(step -> step.getShortName().matches("split|multicast"))
+        .filter(step -> step.getShortName().matches(steps))
         .flatMap(
             parent ->
                 part.below(parent, camel).stream()

@@ -214,6 +214,7 @@ class SilentMistakesTest extends CommandTestBase {
         "0.7 | 0.9 | handle | to: 'sql:UPDATE effect SET what = what' | The UPDATE changed no row",
         "0.7 | 0.9 | call | " + REFUND + " | The request was not sent",
         "0.9 | 0.10 | handle | to: 'sql:INSERT INTO effect SELECT * FROM effect' | The INSERT changed no row",
+        "0.9 | 0.10 | handle | to: 'sql:SELECT CAST(:#${header.a} AS text)' | ${header.a} is missing",
         "0.9 | 0.10 | call | setBody: {simple: '${list(${variable.response})}'}, to: '{{provider.url}}' | is null"
       })
   void aMistakeSuchAsAMissingFieldFailsATestOnlyIfTheProjectOptsInToStricterRules(

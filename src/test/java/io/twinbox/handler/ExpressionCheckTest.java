@@ -23,7 +23,9 @@ class ExpressionCheckTest {
 
   @AutoClose
   private static final Handlers HANDLERS =
-      new Handlers(new MockEnvironment(), TwinboxTest.dataSource(TwinboxTest.createDatabase()));
+      new Handlers(
+          new MockEnvironment().withProperty("twinbox.edition", "0.10"),
+          TwinboxTest.dataSource(TwinboxTest.createDatabase()));
 
   private static final Map<String, Object> PAYLOAD =
       Map.of("id", "INV-17", "total", new BigDecimal("100.75"), "rate", 0, "tags", "a|b");
@@ -85,9 +87,9 @@ class ExpressionCheckTest {
         "filter: {simple: \"${header.type == 'refund'}\", steps: [log: a]}",
         "choice: {when: [{simple: \"${body[total] > 100}\", steps: [log: a]}]}",
         "to: 'sql:SELECT :#${long:body[total]}'",
-        "setVariable: {name: total, constant: 1}\n- to: 'sql:SELECT :#${variable.total}, :#${variable.totl}'"
+        "setBody: {simple: {expression: '${body[total]}', resultType: java.lang.Long}}"
       })
-  void conditionsStatementsAndTheNamesOfVariablesAreCheckedToo(String step) {
+  void conditionsStatementsAndOptionsAreCheckedToo(String step) {
     assertThat(check(step)).hasSize(1);
   }
 
@@ -110,6 +112,8 @@ class ExpressionCheckTest {
         "<p>${body[a > b]} - ${body[net - tax]} * ${header.x-type}</p>",
         "${body[id].replace('*', ' - ')}",
         "${body[rate]} ?: 0",
+        "${iif(${body[id]} == 'a || b && c',x,y)}",
+        "Hello ${concat(${body[id]},'${body[id]}')}, paid ? thanks : no",
         "${body[note]} ?: 'none'",
         "${header.type == 'refund' ? 'a' : 'b'}",
         "${join(', ')} ${replace(-, ,${body[id]})} ${map(a, ${body[id]}, b, 'c')}",

@@ -87,7 +87,7 @@ class FurtherRoutesTest extends TwinboxTest {
     file("call", "to: 'direct:send'");
     file("store", INSERT.formatted("a"));
     file("send", "to: 'http://127.0.0.1:1/a'");
-    topicFile("topic.properties", "twinbox.consume.repeat-call=23h\ntwinbox.edition=0.9");
+    topicFile("topic.properties", "twinbox.consume.repeat-call=23h\ntwinbox.edition=0.10");
     assertThat(check()).isEmpty();
     assertThat(warnings).isEmpty();
 

@@ -67,7 +67,9 @@ class JarsTest extends TwinboxTest {
   @BeforeEach
   void bringTheJars() throws IOException {
     FileSystemUtils.copyRecursively(lib, topicDir.resolve("lib"));
-    topicFile("topic.properties", "topic.name=orders\ntwinbox.consumer=ledger");
+    topicFile(
+        "topic.properties",
+        "topic.name=orders\ntwinbox.consumer=ledger\ntwinbox.edition=0.10\ntwinbox.consume.repeat-call=23h");
     topicFile("business-tables.sql", STOCK);
   }
 

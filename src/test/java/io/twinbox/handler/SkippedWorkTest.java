@@ -71,6 +71,13 @@ class SkippedWorkTest {
           ${body[totl]}            | setVariable: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#${variable.a} AS int)"
           ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#a AS int)"
           ${body[totl]}            | setBody: {simple: "${map(a, VALUE)}"} THEN to: "sql:SELECT CAST(:#a AS int)"
+          ${variable.totl}         | to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${headerAs(a,String)}    | to: "sql:SELECT CAST(:#VALUE AS text)"
+          ${body[amount][${header.a}]} | setHeader: {name: a, constant: b} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${header.b}              | setVariable: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#${variable.a} AS int)"
+          ${variable.price}        | to: {uri: "sql:SELECT 1 WHERE false?outputType=SelectOne", variableReceive: price} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${header.price}          | to: "sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=price" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT 1 WHERE false?outputType=SelectOne" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${body[liens]}           | split: {simple: "VALUE", steps: [log: a]}
           ${body[none]}            | split: {simple: "VALUE", steps: [log: a]}
           ${body[gaps]}            | split: {simple: "VALUE", steps: [log: a]}
@@ -95,6 +102,9 @@ class SkippedWorkTest {
         "setHeader: {name: a, simple: '${body[none]}'} THEN to: 'sql:SELECT CAST(:#${header.a} AS int)'",
         "setVariable: {name: a, simple: '${body[totl]} ?: 0'} THEN to: 'sql:SELECT 1'",
         "setVariable: {name: unused, simple: '${body[totl]}'} THEN log: '${body[totl]}'",
+        "setVariable: {name: a, simple: '${body[none]}'} THEN to: 'sql:SELECT CAST(:#${variable.a} AS int)'",
+        "setVariable: {name: a, simple: '${body[totl]}'} THEN to: 'sql:SELECT 1'",
+        "setBody: {simple: '${body[empty]}'} THEN to: 'sql:CALL book(:#sku)?batch=true'",
         "split: {simple: '${body[empty]}', steps: [log: a]}"
       })
   void anExplicitNullADefaultAndAnEmptyListAreValues(String steps) {
@@ -120,6 +130,32 @@ class SkippedWorkTest {
         .filteredOn(note -> note.problem().contains("`stop`"))
         .singleElement()
         .matches(Finding::staysNote);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"liens", "none"})
+  void aBatchNeedsAList(String field) {
+    String steps =
+        "setBody: {simple: '${body[%s]}'} THEN to: 'sql:CALL book(:#sku)?batch=true'"
+            .formatted(field);
+
+    assertThat(outcome(CURRENT, steps)).contains("its list is missing or null");
+    assertThat(outcome(OLDER, steps)).isEqualTo("applied");
+  }
+
+  @Test
+  void theShortFormOfAParameterFailsIfItsHeaderComesFromALookupWithoutARow() {
+    String steps =
+        "to: 'sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=price' THEN to: 'sql:CALL book(:#price)'";
+
+    assertThat(outcome(CURRENT, steps)).contains("${header.price} is null");
+  }
+
+  @Test
+  void aStopInALoopGetsAWarning() {
+    assertThat(CURRENT.load(dir, "- loop: {constant: 3, steps: [stop: {}]}"))
+        .singleElement()
+        .returns("0.10", Finding::warningSince);
   }
 
   @Test

@@ -33,6 +33,7 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   private final char mark;
   private final LongSupplier nanoTime;
+  private boolean needsList;
 
   public SqlParameterBinder(char mark) {
     this(mark, System::nanoTime);
@@ -41,6 +42,11 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
   SqlParameterBinder(char mark, LongSupplier nanoTime) {
     this.mark = mark;
     this.nanoTime = nanoTime;
+  }
+
+  /** Rejects a null body, for which a step with batch=true would silently run no statement. */
+  public void requireList() {
+    needsList = true;
   }
 
   private static final class Parsed {
@@ -104,6 +110,10 @@ public final class SqlParameterBinder extends DefaultSqlPrepareStatementStrategy
 
   @Override
   public String prepareQuery(String sql, boolean allowNamedParameters, Exchange exchange) {
+    if (needsList && exchange.getMessage().getBody() == null) {
+      throw new IllegalArgumentException(
+          "The batch was not run, because its list is missing or null. Fix the data first, or the name if it is misspelt. Only if the list may be absent, put the step into a `filter`");
+    }
     ValueSource.rememberBody(exchange);
     Parsed statement = parse(sql);
     if (!statement.hasLists) {

@@ -76,7 +76,7 @@ final class ValueSource {
       }
     }
     if (isMissing && requiresFields(exchange)) {
-      throw new Absent(name, true).inStatement();
+      throw new Absent(name, Absent.Reason.MISSING).inStatement();
     }
     return value;
   }
@@ -87,9 +87,9 @@ final class ValueSource {
 
   private Object evaluateRequired(Exchange exchange, Object body) {
     List<Absent> found = new ArrayList<>();
-    Object value = Absent.collect(found, () -> evaluate(exchange, body));
+    Object value = Absent.collect(found, name, () -> evaluate(exchange, body));
     for (Absent absent : found) {
-      if (absent.isMissing()) {
+      if (!absent.isNullInSql()) {
         throw absent.inStatement();
       }
     }
@@ -131,6 +131,12 @@ final class ValueSource {
                       : ""));
     }
     Object value = SqlHelper.lookupParameter(name, exchange, body);
+    if (value == null && requiresFields(exchange)) {
+      Absent absent = Absent.storedIn("header." + name, "${header." + name + "}", exchange);
+      if (!absent.isNullInSql()) {
+        throw absent.inStatement();
+      }
+    }
     for (Object earlier : earlierBodies(exchange)) {
       if (earlier instanceof Map<?, ?> fields
           && fields.containsKey(name)

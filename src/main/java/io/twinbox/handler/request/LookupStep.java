@@ -114,7 +114,8 @@ public final class LookupStep implements Processor {
     Object result = selectsOne ? singleResult(rows) : rows;
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
-      RequestSequence.of(exchange).setBodyFromLookup(exchange, result);
+      exchange.getMessage().setBody(result);
+      RequestSequence.of(exchange).requireBody(true);
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
     }

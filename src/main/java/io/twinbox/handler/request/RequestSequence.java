@@ -52,12 +52,16 @@ public final class RequestSequence {
       "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
           + " client might repeat it, and would not get the header";
 
+  private static final String NO_BODY =
+      "The request was not sent, because its body is missing or null. Fix the data first, or the name if it is"
+          + " misspelt. Only if the request may be skipped, put it into a `filter`";
+
   private static final String OTHER_KEY =
       "The call's outcome is unknown, and it is not repeated: its idempotency key is built from a text with {{, which"
           + " Twinbox 0.9.0 and earlier could replace with a setting. Look at the service, then run call-answer or call-never-made";
 
   private static final String ANSWER_BY_HAND =
-      ". The request has reached the service, so do not send it with a new key. Make any remaining requests by hand,"
+      ". The request has reached the service. Make any remaining requests by hand,"
           + " and run call-answer with a response that the handler can use";
 
   private static final String RAISE_LIMIT =
@@ -83,8 +87,8 @@ public final class RequestSequence {
   /** The first absent value that a step has used. No request is sent after that. */
   private Absent absent;
 
-  /** Whether a lookup has set the body. It sets null if it finds no row. */
-  private boolean isBodyOfLookup;
+  /** Whether the body comes from data. If that is null, Camel would send a GET instead. */
+  private boolean requiresBody;
 
   /** A failure that ends the call, even if the route catches it. */
   private Exception fatal;
@@ -188,24 +192,22 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
-    if (Edition.includes(exchange.getContext(), Edition.V0_10)) {
-      if (sentVariable != null && ExchangeHelper.getVariable(exchange, sentVariable) == null) {
-        withholdRequests(new Absent("${variable.%s}".formatted(sentVariable), false));
-      } else if (sentVariable == null
-          && isBodyOfLookup
-          && exchange.getMessage().getBody() == null) {
-        withholdRequests(new Absent("${body}", false));
-      }
-    }
     if (absent != null) {
       throw abort(absent.inRequest());
+    }
+    boolean lacksBody =
+        sentVariable == null
+            ? requiresBody && exchange.getMessage().getBody() == null
+            : ExchangeHelper.getVariable(exchange, sentVariable) == null;
+    if (lacksBody && Edition.includes(exchange.getContext(), Edition.V0_10)) {
+      throw abort(new IllegalArgumentException(NO_BODY));
     }
     if (database.isRepeat() && Texts.of(exchange).keyMayDiffer()) {
       throw failLocally(new RetryException(Retry.NEVER, OTHER_KEY));
     }
     throttle.awaitSlot();
     hasRequested = true;
-    isBodyOfLookup = false;
+    requiresBody = false;
     return new Request(exchange, options);
   }
 
@@ -213,14 +215,12 @@ public final class RequestSequence {
     absent = absent == null ? value : absent;
   }
 
-  void setBodyFromLookup(Exchange exchange, Object result) {
-    exchange.getMessage().setBody(result);
-    isBodyOfLookup = true;
+  void requireBody(boolean isRequired) {
+    requiresBody = isRequired;
   }
 
   void setBody(Exchange exchange) {
     hasSetBody = true;
-    isBodyOfLookup = false;
     WithheldValues.of(exchange).keepBody(exchange);
   }
 

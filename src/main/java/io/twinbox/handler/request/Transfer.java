@@ -124,7 +124,8 @@ final class Transfer {
     body = body.substring(0, Math.min(body.size(), ResponseMemory.SMALL));
     excess =
         size > limit.toBytes()
-            ? "is larger than twinbox.consume.max-response-size allows"
-            : "needs more than half of the heap, so the process's memory is the limit";
+            ? "is larger than twinbox.consume.max-response-size allows (%d KB)"
+                .formatted(limit.toKilobytes())
+            : "needs more than half of the heap, which the container's memory or -Xmx limits";
   }
 }

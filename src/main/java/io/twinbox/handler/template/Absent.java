@@ -1,24 +1,44 @@
 package io.twinbox.handler.template;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.camel.Exchange;
 
 /**
- * A value that a route has used without {@code optional}, although it is missing or null.
+ * A value that a route has read, but that is missing or null.
  *
  * @param source the expression that reads the value
- * @param isMissing whether the field or header does not exist, rather than being null
  */
-public record Absent(String source, boolean isMissing) {
+public record Absent(String source, Reason reason) {
 
-  private static final String PROPERTY = "twinboxAbsentValue";
+  public enum Reason {
+    /** The route has said that the value may be absent. */
+    OPTIONAL,
+    /** The field exists, and is null. */
+    NULL,
+    /** Nothing says that null is meant, as after a lookup that has found no row. */
+    UNKNOWN,
+    /** The field or header does not exist. */
+    MISSING
+  }
+
+  private static final String PROPERTY = "twinboxAbsent ";
 
   /** Camel evaluates a function's arguments itself, so only the thread can carry this list. */
   private static final ThreadLocal<List<Absent>> FOUND = new ThreadLocal<>();
 
-  /** Evaluates an expression, and adds the absent values that it uses to the given list. */
-  public static <T> T collect(List<Absent> found, Supplier<T> evaluation) {
+  /** Evaluates an expression, and adds the absent values that it reads to the given list. */
+  public static Object collect(List<Absent> found, String source, Supplier<Object> evaluation) {
+    return reportingTo(found, () -> explainNull(source, evaluation));
+  }
+
+  /** Evaluates something that may read absent values, such as a condition. */
+  public static <T> T allowedIn(Supplier<T> evaluation) {
+    return reportingTo(null, evaluation);
+  }
+
+  private static <T> T reportingTo(List<Absent> found, Supplier<T> evaluation) {
     List<Absent> outer = FOUND.get();
     FOUND.set(found);
     try {
@@ -28,12 +48,16 @@ public record Absent(String source, boolean isMissing) {
     }
   }
 
-  /** Evaluates something that may read absent values, such as a condition. */
-  public static <T> T allowedIn(Supplier<T> evaluation) {
-    return collect(null, evaluation);
+  /** Reports a null result, unless the evaluation has already reported what it comes from. */
+  static Object explainNull(String source, Supplier<Object> evaluation) {
+    int reported = areCollected() ? FOUND.get().size() : -1;
+    Object value = evaluation.get();
+    if (value == null && areCollected() && FOUND.get().size() == reported) {
+      new Absent(source, isIntended(source) ? Reason.OPTIONAL : Reason.UNKNOWN).report();
+    }
+    return value;
   }
 
-  /** Returns whether the route's author has said that this expression's result may be null. */
   public static boolean isIntended(String expression) {
     return expression.contains("{optional(") || expression.contains("{null}");
   }
@@ -44,6 +68,25 @@ public record Absent(String source, boolean isMissing) {
 
   void report() {
     FOUND.get().add(this);
+  }
+
+  /** Records why a variable, a property or a header is null, for the steps that read it later. */
+  public void storeIn(String variable, Exchange exchange) {
+    exchange.setProperty(PROPERTY + variable.toLowerCase(Locale.ROOT), this);
+  }
+
+  /** Returns why a variable, such as "variable.total", is null. */
+  public static Absent storedIn(String variable, String source, Exchange exchange) {
+    // The handler gets no response if the call has made no request.
+    return exchange.getProperty(PROPERTY + variable.toLowerCase(Locale.ROOT))
+            instanceof Absent stored
+        ? stored
+        : new Absent(source, variable.equals("variable.response") ? Reason.NULL : Reason.UNKNOWN);
+  }
+
+  /** Returns whether the value may enter a statement, in which an explicit null is a value. */
+  public boolean isNullInSql() {
+    return reason == Reason.OPTIONAL || reason == Reason.NULL;
   }
 
   /** Makes the exchange's next SQL statement fail. */
@@ -58,20 +101,20 @@ public record Absent(String source, boolean isMissing) {
   }
 
   public IllegalArgumentException inStatement() {
-    return error("The statement was not run", "which runs the statement with NULL");
+    return error("The statement was not run", "runs the statement with NULL");
   }
 
   public IllegalArgumentException inRequest() {
-    return error("The request was not sent", "which sends the request without the value");
+    return error("The request was not sent", "sends the request without the value");
   }
 
   public IllegalArgumentException inSplit() {
-    return error("The split was not run", "which skips what is absent");
+    return error("The split was not run", "skips the split");
   }
 
   private IllegalArgumentException error(String consequence, String effect) {
     return new IllegalArgumentException(
-        "%1$s, because %2$s is %3$s. Fix the data first, or the name if it is misspelt. Only if the value may be absent, write ${optional(%2$s)}, %4$s"
-            .formatted(consequence, source, isMissing ? "missing" : "null", effect));
+        "%1$s, because %2$s is %3$s. Fix the data first, or the name if it is misspelt. Only if the value may be absent, write ${optional(%2$s)}, which %4$s"
+            .formatted(consequence, source, reason == Reason.MISSING ? "missing" : "null", effect));
   }
 }

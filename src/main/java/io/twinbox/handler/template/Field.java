@@ -1,6 +1,7 @@
 package io.twinbox.handler.template;
 
 import com.google.common.collect.Iterables;
+import io.twinbox.handler.template.Absent.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -12,23 +13,29 @@ import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.support.builder.ExpressionBuilder;
 
 /** A template's reference to a header or field, such as <code>${body[lines][0][sku]}</code>. */
-record Field(String source, Expression root, List<String> keys) {
+record Field(String source, String rootName, Expression root, List<String> keys) {
 
   /** Matches a reference to a field, unless {@code ?:} follows and gives the field a default. */
   private static final Pattern PATH =
       Pattern.compile(
           "\\$\\{(?:(?:int|integer|long|boolean|string):)?(body|(?:header|variable|exchangeProperty)s?[.:][\\w-]+)((?:\\??(?:\\[[^\\]$]+]|\\.get\\([^)$]+\\)))+|(?=}))[^{}]*}(?!.* \\?: )");
 
+  private static final String HEADERS = "headers";
+
   private static final Pattern HEADER = Pattern.compile("\\$\\{headers?[.:]([\\w-]+)}(?!.* \\?: )");
 
   private static final Pattern KEY =
       Pattern.compile("(?:\\[|\\.get\\()['\"]?(.*?)['\"]?[\\])](?=[?.\\[]|$)");
 
+  /** Returns the field that a function reads first, or null. A ternary's condition is no field. */
   static Field of(CamelContext camel, String function) {
+    if (function.contains(" ? ")) {
+      return null;
+    }
     Matcher header = HEADER.matcher(function);
     if (header.lookingAt()) {
       return new Field(
-          header.group(), ExpressionBuilder.headersExpression(), List.of(header.group(1)));
+          header.group(), HEADERS, ExpressionBuilder.headersExpression(), List.of(header.group(1)));
     }
     Matcher path = PATH.matcher(function);
     if (!path.lookingAt()) {
@@ -39,23 +46,27 @@ record Field(String source, Expression root, List<String> keys) {
         new SimpleExpressionParser(camel, "${" + path.group(1) + "}", true, null).parseExpression();
     root.init(camel);
     return new Field(
-        path.group(), root, KEY.matcher(path.group(2)).results().map(key -> key.group(1)).toList());
+        path.group(),
+        path.group(1),
+        root,
+        KEY.matcher(path.group(2)).results().map(key -> key.group(1)).toList());
   }
 
   /**
-   * Returns whether the field is missing or null, or null if it has a value. A whole variable is
-   * never missing, because Camel cannot tell that from null. A list index that is out of range is
-   * left for Camel to report.
+   * Returns why the field is absent, or null if it has a value. A list index that is out of range
+   * is left for Camel to report.
    */
   Absent absence(Exchange exchange) {
     Object value = root.evaluate(exchange, Object.class);
     if (value == null) {
-      return new Absent(source, !keys.isEmpty());
+      return keys.isEmpty()
+          ? Absent.storedIn(rootName, source, exchange)
+          : new Absent(source, Reason.MISSING);
     }
     for (String key : keys) {
       if (value instanceof Map<?, ?> fields) {
         if (!fields.containsKey(key)) {
-          return new Absent(source, true);
+          return new Absent(source, Reason.MISSING);
         }
         value = fields.get(key);
       } else if (value instanceof List<?> items && key.matches("\\d{1,9}")) {
@@ -64,6 +75,10 @@ record Field(String source, Expression root, List<String> keys) {
         break;
       }
     }
-    return value == null ? new Absent(source, false) : null;
+    if (value == null && rootName.equals(HEADERS)) {
+      // A lookup that finds no row sets its outputHeader to null.
+      return Absent.storedIn("header." + keys.get(0), source, exchange);
+    }
+    return value == null ? new Absent(source, Reason.NULL) : null;
   }
 }

@@ -14,9 +14,11 @@ final class MinorUnits extends ExpressionAdapter {
 
   private final Expression amount;
   private final Expression currency;
+  private final boolean isOptional;
 
   /** Takes the currency either as an ISO 4217 code or as a number of decimal places. */
-  MinorUnits(Expression amount, Expression currency) {
+  MinorUnits(Expression amount, Expression currency, boolean isOptional) {
+    this.isOptional = isOptional;
     this.amount = amount;
     this.currency = currency;
   }
@@ -24,7 +26,11 @@ final class MinorUnits extends ExpressionAdapter {
   @Override
   public Object evaluate(Exchange exchange) {
     int decimals = decimals(String.valueOf(currency.evaluate(exchange, Object.class)));
-    String text = String.valueOf(amount.evaluate(exchange, Object.class));
+    Object value = amount.evaluate(exchange, Object.class);
+    if (value == null && isOptional) {
+      return null;
+    }
+    String text = String.valueOf(value);
     try {
       if (text.length() <= MAX_LENGTH) {
         return new BigDecimal(text).scaleByPowerOfTen(decimals).longValueExact();

@@ -99,7 +99,9 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
       throw new IllegalArgumentException(
           "`minorUnits` needs an amount and a currency: ${minorUnits(${body[total]}, EUR)}");
     }
-    return new MinorUnits(argument(arguments[0]), argument(arguments[1]));
+    boolean isOptional =
+        arguments[0].startsWith("${optional(") && Edition.includes(camel, Edition.V0_10);
+    return new MinorUnits(argument(arguments[0]), argument(arguments[1]), isOptional);
   }
 
   private Expression optional(String text) {
@@ -114,7 +116,7 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
         value,
         exchange -> {
           Absent absent = field == null ? null : field.absence(exchange);
-          return absent != null && (absent.isMissing() || keepsNull)
+          return absent != null && (absent.reason() == Absent.Reason.MISSING || keepsNull)
               ? null
               : Absent.allowedIn(() -> value.evaluate(exchange, Object.class));
         });

@@ -14,6 +14,7 @@ import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
 import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.language.simple.ast.LiteralNode;
+import org.apache.camel.language.simple.ast.OtherExpression;
 import org.apache.camel.language.simple.ast.SimpleNode;
 import org.apache.camel.support.ExpressionAdapter;
 import org.apache.camel.support.builder.ExpressionBuilder;
@@ -39,9 +40,7 @@ public final class Template extends ExpressionAdapter {
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
 
-  /** Matches the operators and functions that test a value, and so may read an absent one. */
-  private static final Pattern TESTS = Pattern.compile("^\\$\\{(isEmpty|not)\\(| \\?(:|~>)? ");
-
+  /** A part of the template. If it tests a value, as `?:` does, that value may be absent. */
   private record Node(
       String source,
       Expression expression,
@@ -51,7 +50,7 @@ public final class Template extends ExpressionAdapter {
       Field field) {
 
     void reportAbsentField(Exchange exchange) {
-      Absent absent = field == null || testsValues ? null : field.absence(exchange);
+      Absent absent = field == null || !Absent.areCollected() ? null : field.absence(exchange);
       if (absent != null) {
         absent.report();
       }
@@ -59,15 +58,12 @@ public final class Template extends ExpressionAdapter {
 
     Object evaluate(Exchange exchange) {
       Supplier<Object> evaluation = () -> expression.evaluate(exchange, Object.class);
-      if (!Absent.areCollected()) {
-        return evaluation.get();
-      }
-      reportAbsentField(exchange);
-      Object value = testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
-      if (value == null && !Absent.isIntended(source)) {
-        new Absent(source, false).report();
-      }
-      return value;
+      return Absent.explainNull(
+          source,
+          () -> {
+            reportAbsentField(exchange);
+            return testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
+          });
     }
   }
 
@@ -186,15 +182,10 @@ public final class Template extends ExpressionAdapter {
                 part,
                 node instanceof LiteralNode,
                 SETTING.matcher(source).lookingAt(),
-                !(node instanceof LiteralNode) && TESTS.matcher(outer(source)).find(),
+                node instanceof OtherExpression || source.startsWith("${isEmpty("),
                 Field.of(camelContext, source)));
       }
       return ExpressionBuilder.constantExpression("");
-    }
-
-    /** Returns a function's text without its arguments' functions, which are nodes of their own. */
-    private static String outer(String source) {
-      return source.replaceAll("(?!^)" + Names.FUNCTION, "_");
     }
   }
 }

@@ -38,13 +38,12 @@ class NullValuesTest extends CallRouteFixture {
           """
           ${body[amount]}       | setBody: {simple: "${map(amount, VALUE)}"}               | {"amount":null}
           ${variable.payment}   | setBody: {simple: "${map(payment, VALUE)}"}              | {"payment":null}
-          ${variable.amount}    | setBody: {simple: '{"amount": VALUE }'}                  | {"amount": null }
+          ${body[amount]}       | setBody: {simple: '{"amount": VALUE }'}                  | {"amount": null }
           ${variable.amuont}    | setBody: {simple: "${list(VALUE)}"}                      | [null]
           ${body[to][iban]}     | setBody: {simple: "${map(a, ${concat(DE,VALUE)})}"}      | {"a":"DE"}
           ${body[amount][net]}  | setBody: {simple: "${map(a, ${uppercase(VALUE)})}"}      | {"a":null}
           ${body[lines][0]}     | setBody: {simple: "id=VALUE"}                            | id=
           ${long:body[amount]}  | setBody: {simple: "${map(amount, VALUE)}"}               | {"amount":null}
-          ${body[amount]}       | setBody: {simple: "VALUE"}                               | ''
           ${substringAfter(${body[id]},/)} | setBody: {simple: "${map(a, VALUE)}"}         | {"a":null}
           ${body[amount]}       | setHeader: {name: Stripe-Account, simple: "VALUE"}       |
           ${body[amount]}       | setVariable: {name: query, simple: "amount=VALUE"}       |
@@ -74,6 +73,9 @@ class NullValuesTest extends CallRouteFixture {
       strings = {
         "- to: sql:SELECT 1?outputType=SelectOne\n" + CHARGE,
         "- setBody: {variable: amount}\n" + CHARGE,
+        "- setBody: {simple: '${optional(${body[amount]})}'}\n" + CHARGE,
+        "- setBody: {simple: '${map(amount, ${variable.amount})}'}\n" + CHARGE,
+        "- setBody: {simple: '${map(text, Paid ? Thanks, amount, ${body[amount]})}'}\n" + CHARGE,
         "- to: {uri: PROVIDER/charges, variableSend: amount}",
         "- setBody: {simple: '${body[amount]} ?: ${body[to][iban]}'}\n" + CHARGE,
         "- setVariables: {variables: [{name: a, simple: '${body[amount]}'}, {name: b, simple: '${list(${body[amount]})}'}]}\n"
@@ -81,8 +83,24 @@ class NullValuesTest extends CallRouteFixture {
         "- split: {simple: '${body[amount]}', steps: [to: PROVIDER/charges]}"
       })
   void aNullValueCannotEnterARequestInAnotherWay(String steps) {
-    assertThat(failure(PARSE + steps)).hasMessageContaining(" is null");
+    assertThat(failure(PARSE + steps)).hasMessageMatching(".* is (missing or )?null.*");
     assertThat(provider.requests()).isEmpty();
+  }
+
+  @Test
+  void anOptionalValueStaysOptionalInAVariableAndAsAnAmount() {
+    call(
+        PARSE
+            + """
+            - setVariable: {name: unused, simple: "${body[missing]}"}
+            - setVariable: {name: coupon, simple: "${optional(${body[coupon]})}"}
+            - setBody:
+                simple: ${map(a, ${uppercase(${variable.coupon})}, b, ${minorUnits(${optional(${body[amount]})}, EUR)})}
+            - to: PROVIDER/charges
+            """,
+        Map.of());
+
+    assertThat(request().body()).isEqualTo("{\"a\":null,\"b\":null}");
   }
 
   @Test

@@ -96,13 +96,8 @@ class RequestTest extends CallRouteFixture {
   @Test
   void aMapBodyIsSentAsJsonOrAsAFormDependingOnTheContentType() {
     String steps = stepsUnder("Send other fields");
-    assertThat(failure(steps))
-        .returns(false, CallException::isOutage)
-        .returns(false, CallException::mayHaveBeenMade)
-        .hasMessageContaining("${body[invoice_id]} != null");
-
     payload = "{\"invoice_id\": \"INV-1\", \"total\": \"119.50\"}";
-    run();
+    call(steps, Map.of());
     call(FORM + steps, Map.of());
     assertThat(provider.requests())
         .extracting(request -> URLDecoder.decode(request.body(), UTF_8))

@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 import org.apache.camel.Exchange;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends texts with the signs of Camel, Spring, SQL and JSON through handlers and calls. */
 class TextStaysTextTest extends CallRouteFixture {
@@ -274,15 +274,14 @@ class TextStaysTextTest extends CallRouteFixture {
         .hasMessageContaining("whoever writes a text in the message");
   }
 
-  @Test
-  void aRouteCanChooseASettingWithAVariableThatOnlyHoldsItsOwnText() {
+  @ParameterizedTest
+  @ValueSource(strings = {"constant: price.gold", "simple: 'price.${header.text}'"})
+  void aRouteCanChooseASettingWithAVariableThatHoldsItsOwnText(String value) {
     handlers.load(
         handlerDir,
-        """
-        - setVariable: {name: plan, constant: price.gold}
-        - setBody: {simple: "${properties:${variable.plan}}"}
-        """);
+        "- setVariable: {name: plan, %s}\n- setBody: {simple: '${properties:${variable.plan}}'}"
+            .formatted(value));
 
-    assertThat(handle("a")).isEqualTo("30");
+    assertThat(handle("gold")).isEqualTo("30");
   }
 }
