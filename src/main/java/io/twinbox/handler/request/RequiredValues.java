@@ -70,7 +70,7 @@ public final class RequiredValues {
       requireList(value, worst, source);
       return value;
     }
-    // Other kinds of steps set the body too, so the reason for its null would not stay true.
+    // Record why the value is null. Leave out the body, which other kinds of steps also set.
     if (coversAll && value == null && !target.equals(Assignments.BODY)) {
       worst.storeIn(target, exchange);
     }
