@@ -12,6 +12,7 @@ import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.SqlOperations.Result;
 import io.twinbox.operate.StateName;
+import io.twinbox.operate.Trait;
 import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
@@ -32,20 +32,6 @@ import picocli.CommandLine.ParseResult;
 
 /** A file in {@code sql/operations} as a command whose options are the statement's parameters. */
 final class OperationCommand implements Callable<Integer> {
-
-  /** The repairs that another process carries out. */
-  private static final Set<String> AWAITABLE =
-      Set.of(
-          "inbox-replay",
-          "call-answer",
-          "call-repeat",
-          "call-resend",
-          "call-same-account",
-          "call-never-made",
-          "call-start-over",
-          "outbox-replay",
-          "outbox-republish",
-          "pause");
 
   private static final int NOT_FINAL = 4;
   private static final String WHO = System.getProperty("user.name");
@@ -103,7 +89,7 @@ final class OperationCommand implements Callable<Integer> {
 
   /** A topic's file may replace ours. */
   private boolean isAwaitable() {
-    return AWAITABLE.contains(file.name()) && lacksField("wait");
+    return Trait.AWAITABLE.appliesTo(file.name()) && lacksField("wait");
   }
 
   private boolean lacksField(String name) {
@@ -262,7 +248,7 @@ final class OperationCommand implements Callable<Integer> {
     for (Side side : Side.values()) {
       // The outbox's database would say that the consumer is not running, and has received nothing.
       Environment settings =
-          side == Side.outbox && Set.of("overview", "event", "search").contains(file.name())
+          side == Side.outbox && Trait.FOLLOWS_EVENTS.appliesTo(file.name())
               ? TopicSettings.with(environment, Map.of("twinbox.consumer", ""))
               : environment;
       Result part =

@@ -6,6 +6,7 @@ import io.twinbox.command.cli.Selector;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations.Result;
+import io.twinbox.operate.Trait;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,13 +26,6 @@ final class Scope {
     Result with(Environment settings) throws SQLException;
   }
 
-  private static final Set<String> ALWAYS_WHOLE =
-      Set.of("accept-name", "doubts", "failure-group", "outcome", "pauses", "status");
-
-  /** The operations whose SQL needs a topic. If none is selected, they run once for each topic. */
-  private static final Set<String> FOR_EACH_TOPIC =
-      Set.of("overview", "per-minute", "produce-rejects", "produce-runs");
-
   /** The number of matches at which the command {@code search} may stop counting. */
   private static final int MANY_KEYS = 1000;
 
@@ -47,12 +41,10 @@ final class Scope {
     consumer = settings.getProperty("twinbox.consumer", "");
   }
 
-  static boolean isAlwaysWhole(String operation) {
-    return ALWAYS_WHOLE.contains(operation);
-  }
-
   private boolean isForEachTopic() {
-    return (topic + consumer).isEmpty() && file.isBuiltIn() && FOR_EACH_TOPIC.contains(file.name());
+    return (topic + consumer).isEmpty()
+        && file.isBuiltIn()
+        && Trait.EACH_TOPIC.appliesTo(file.name());
   }
 
   Result run(Databases databases, Look look) throws SQLException {
@@ -105,7 +97,7 @@ final class Scope {
       return null;
     } else if (file.name().equals("search")) {
       return describeSearch(result);
-    } else if (isAlwaysWhole(file.name())) {
+    } else if (Trait.WHOLE_DATABASE.appliesTo(file.name())) {
       return Selector.options(settings) == null || !file.fields().isEmpty()
           ? null
           : file.name() + " always covers the whole database.";

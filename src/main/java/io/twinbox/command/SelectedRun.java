@@ -4,6 +4,7 @@ import io.twinbox.command.cli.LocalRunSettings;
 import io.twinbox.command.cli.NamedFolders;
 import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Selector;
+import io.twinbox.operate.Trait;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -42,13 +43,15 @@ final class SelectedRun {
     Selection.addTo(line.getCommandSpec(), false);
     for (CommandLine command : line.getSubcommands().values()) {
       if (takesOptions(command.getCommandSpec())) {
-        Selection.addTo(command.getCommandSpec(), Scope.isAlwaysWhole(command.getCommandName()));
+        Selection.addTo(
+            command.getCommandSpec(), Trait.WHOLE_DATABASE.appliesTo(command.getCommandName()));
       }
     }
   }
 
   private static boolean takesOptions(CommandSpec command) {
-    return command.userObject() instanceof OperationCommand || Selector.appliesTo(command.name());
+    return command.userObject() instanceof OperationCommand
+        || Trait.SELECTABLE.appliesTo(command.name());
   }
 
   /**

@@ -4,7 +4,6 @@ import io.twinbox.database.SqlResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,7 +21,6 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static final Pattern GROUP = Pattern.compile("group-[0-9a-f]{1,12}\\b");
 
-  private static final Set<String> FOR_DEAD_LETTERS = Set.of("inbox-replay", "call-repeat");
   private static final String ONLY_DEAD_LETTERS =
       " Without --ids, this repair covers only dead letters. For messages that are still failing, run failures, and pass their group as --ids.";
 
@@ -74,7 +72,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
           ? note("This value is accepted already.", false)
           : note("This database has no such name on record. Check --setting and --used-by.", true);
     }
-    String subject = repair.matches("(inbox|call|reconcile)-.*") ? "consumer" : "topic";
+    String subject = Trait.INBOX.appliesTo(repair) ? "consumer" : "topic";
     return "".equals(parameters.getValue(subject))
         ? note(
             "No %1$s is selected, so nothing was repaired. Add --%1$s=NAME, or run this in the %1$s's folder."
@@ -85,7 +83,7 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
                 .formatted(
                     parameters.getValue("topic"),
                     parameters.getValue("consumer"),
-                    FOR_DEAD_LETTERS.contains(repair) ? ONLY_DEAD_LETTERS : ""),
+                    Trait.ONLY_DEAD_LETTERS.appliesTo(repair) ? ONLY_DEAD_LETTERS : ""),
             false);
   }
 

@@ -1,5 +1,6 @@
 package io.twinbox.command.cli;
 
+import io.twinbox.operate.Trait;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -37,7 +38,7 @@ public record Selection(String topic, String consumer, String source) {
                         ? "With --topic: select the query with this twinbox.source"
                         : "Select this %s, by its full name or its folder's name"
                             .formatted(name.substring(2)))
-                .hidden(name.equals(SOURCE) ? !Selector.isForOneQuery(command.name()) : isHidden)
+                .hidden(name.equals(SOURCE) ? !Trait.ONE_QUERY.appliesTo(command.name()) : isHidden)
                 .build());
       }
     }

@@ -4,6 +4,7 @@ import io.twinbox.command.cli.NamedFolders.Named;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.operate.Trait;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -22,28 +23,6 @@ import org.springframework.core.env.Environment;
  * from its folder or, without a folder, from what its processes have recorded in the database.
  */
 public final class Selector {
-  /** The commands that work on a folder's files, and find the folder without a database. */
-  private static final Set<String> LOCAL = Set.of("check", "emit", "help", "run", "test");
-
-  /**
-   * The commands that read the files of the selected topic or consumer. They fail if its folder is
-   * not available, because another folder's files would give wrong results.
-   */
-  private static final Set<String> NEED_FILES =
-      Set.of("backfill", "inbox-history", "preview", "produce", "reconcile", "rehearse");
-
-  /** Commands that need twinbox.consume.key. With a wrong key, an event could be applied twice. */
-  private static final Set<String> NEED_KEY = Set.of("erase", "inbox-assign-key", "inbox-restore");
-
-  /** The commands that need the setting twinbox.source, which a consumer's folder lacks. */
-  private static final Set<String> NEED_SOURCE =
-      Set.of(
-          "backfill",
-          "preview",
-          "produce",
-          "produce-allow",
-          "produce-clear-rejects",
-          "produce-set-watermark");
 
   private static final String OPTIONS = SqlOperations.SELECTION;
   private static final String START = "selection.start";
@@ -68,23 +47,15 @@ public final class Selector {
     name = isTopic ? wanted.topic() : wanted.consumer();
   }
 
-  /** Returns whether the given built-in command accepts --topic and --consumer. */
-  public static boolean appliesTo(String command) {
-    return command.equals("call-settle")
-        || Stream.of(LOCAL, NEED_FILES, NEED_KEY).anyMatch(names -> names.contains(command));
-  }
-
-  static boolean isForOneQuery(String command) {
-    return NEED_SOURCE.contains(command) || command.matches("produce-(rejects|runs)");
-  }
-
   /**
    * Returns the folders that --topic, --consumer and --source select. Throws if the command works
    * on a single query, but the selected topic has several.
    */
   private List<Named> folders() {
     List<Named> queries = project.queries(name);
-    if (!isForOneQuery(command) || !wanted.equals(new Selection(name, null)) || queries.isEmpty()) {
+    if (!Trait.ONE_QUERY.appliesTo(command)
+        || !wanted.equals(new Selection(name, null))
+        || queries.isEmpty()) {
       return project.find(wanted);
     }
     List<String> options =
@@ -149,7 +120,7 @@ public final class Selector {
   }
 
   private boolean needsFolder() {
-    return LOCAL.contains(command) || NEED_FILES.contains(command);
+    return Trait.NEEDS_FOLDER.appliesTo(command);
   }
 
   private boolean hasWantedTopic(String topic) {
@@ -190,7 +161,8 @@ public final class Selector {
     if (!hasWantedSource(found.source())) {
       throw missingFolder(own);
     }
-    if (NEED_KEY.contains(command) && (found.topic().isEmpty() || found.keyParts() == null)) {
+    if (Trait.NEEDS_KEY.appliesTo(command)
+        && (found.topic().isEmpty() || found.keyParts() == null)) {
       throw new IllegalArgumentException(
           "The database does not know for certain which topic and message key %s uses. Run %s in that consumer's project or pod."
               .formatted(name, command));
@@ -221,13 +193,12 @@ public final class Selector {
   }
 
   private Environment settings(Named folder, Map<String, Object> others) {
-    // Require a consumer for inbox-* and call-* commands, or they would act on every topic.
-    if (folder.consumer().isEmpty() && command.matches("(inbox|call)-.*")) {
+    if (folder.consumer().isEmpty() && Trait.NEEDS_CONSUMER.appliesTo(command)) {
       throw new IllegalArgumentException(
           "%s works on one consumer, so add --consumer. To see what is stuck for all consumers, run: %s failures %s"
               .formatted(command, Shell.program(), wanted));
     }
-    if (!folder.isTopic() && NEED_SOURCE.contains(command)) {
+    if (!folder.isTopic() && Trait.NEEDS_SOURCE.appliesTo(command)) {
       throw new IllegalArgumentException(
           "%s works on a topic's query, so give --topic instead of --consumer.".formatted(command));
     }

@@ -1,6 +1,7 @@
 package io.twinbox.command.cli;
 
 import io.twinbox.database.SqlResources;
+import io.twinbox.operate.Trait;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
@@ -33,21 +34,6 @@ public record Target(String operation, Side side, String name) {
     }
   }
 
-  private static final Set<String> OF_BOTH =
-      Set.of(
-          "audit",
-          "doubts",
-          "event",
-          "failure-group",
-          "failures",
-          "outcome",
-          "overview",
-          "pauses",
-          "payload",
-          "per-minute",
-          "search",
-          "status");
-
   private static final Set<String> NAMES_OF_CONSUME =
       Set.of("topic.name", "twinbox.consumer", "twinbox.consume.key");
 
@@ -56,7 +42,7 @@ public record Target(String operation, Side side, String name) {
       String operation, Map<String, String> arguments, Side chosen, Environment settings) {
     String consumer = settings.getProperty("twinbox.consumer", "");
     Target topic = new Target(operation, Side.outbox, settings.getProperty("topic.name", ""));
-    if (OF_BOTH.contains(operation)) {
+    if (Trait.BOTH.appliesTo(operation)) {
       return new Target(operation, null, "");
     } else if (operation.equals("pause") || operation.equals("resume")) {
       return Objects.requireNonNullElse(arguments.get("part"), "consume").equals("consume")
@@ -70,9 +56,9 @@ public record Target(String operation, Side side, String name) {
     } else if (operation.equals("accept-name")) {
       boolean ofConsume = NAMES_OF_CONSUME.contains(Objects.toString(arguments.get("setting")));
       return new Target(operation, ofConsume ? Side.inbox : Side.outbox, "");
-    } else if (operation.matches("(inbox|call|reconcile)-.*")) {
+    } else if (Trait.INBOX.appliesTo(operation)) {
       return new Target(operation, Side.inbox, consumer);
-    } else if (operation.matches("(outbox|produce)-.*|accept-changed|changed-rows")) {
+    } else if (Trait.OUTBOX.appliesTo(operation)) {
       return topic;
     }
     // A user-defined operation runs in the inbox's database if a consumer is selected.

@@ -18,7 +18,7 @@ class TargetTest {
 
     assertThat(SqlFile.readAll("operation", settings))
         .extracting(file -> Target.of(file.name(), Map.of(), null, settings))
-        .as("Add the new operation to Target.of, which would treat it as a user's own")
+        .as("Add the new operation to traits.txt, or it is treated as a user's own")
         .isNotEmpty()
         .noneMatch(target -> target.side() == Target.Side.inbox && target.name().isEmpty());
   }
