@@ -55,6 +55,7 @@ CREATE TABLE produce_reject (
   attributes text,
   ordering_key text,
   last_seen_at timestamptz NOT NULL DEFAULT now(),
+  watermark timestamptz,
   CONSTRAINT produce_reject_pkey PRIMARY KEY (id)
 );
 
@@ -227,10 +228,22 @@ CREATE TABLE reconcile_result (
   unsettled bigint NOT NULL DEFAULT 0,
   -- When an operator accepted the difference, or a nightly run of 0.6.0 closed it.
   accepted_at timestamptz,
+  -- Hashes of what is wrong, by which a later run recognises what an operator has accepted.
+  findings text[],
+  -- When the oldest lost event was published.
+  first_lost_at timestamptz,
+  -- Whether the lack of a verdict is no reason for an alarm, for example because nothing was due yet. NULL if 0.9.0 or
+  -- earlier has recorded the result.
+  is_excused boolean,
+  -- False once the result is known not to be in reconcile_open, so that the view need not read it again.
+  may_be_open boolean NOT NULL DEFAULT true,
   CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
   CONSTRAINT reconcile_result_known CHECK (result = ANY (ARRAY['balanced'::text, 'different'::text, 'not final'::text, 'nothing compared'::text, 'failed'::text]))
 );
+CREATE INDEX reconcile_result_balanced ON reconcile_result (consumer, name, checked_at) WHERE result = 'balanced'::text;
 CREATE INDEX reconcile_result_by_time ON reconcile_result (consumer, name, checked_at);
+CREATE INDEX reconcile_result_confirmed ON reconcile_result (consumer, name, checked_at) WHERE scheduled AND (result = 'balanced'::text OR is_excused OR accepted_at IS NOT NULL);
+CREATE INDEX reconcile_result_open ON reconcile_result (consumer, name) WHERE may_be_open;
 
 -- One row per message that took effect, written in the transaction of the effect. Deleting a row lets its message take
 -- effect again.
@@ -323,6 +336,8 @@ CREATE TABLE transactional_inbox_consumer (
   -- The hash of the settings that its call reads, in the process that was seen last.
   settings_version text,
   settings_changed_at timestamptz,
+  -- Whether it should receive every event that this outbox publishes for its topic.
+  receives_all boolean NOT NULL DEFAULT true,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
 CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
@@ -474,6 +489,9 @@ CREATE TABLE twinbox_process (
   confirmed uuid,
   -- Counts the renewals of this row. NULL if the process ignores a hold.
   beat bigint,
+  -- The routes that somebody has stopped or suspended through JMX.
+  stopped_routes text[] NOT NULL DEFAULT '{}'::text[],
+  stopped_at timestamptz,
   CONSTRAINT twinbox_process_pkey PRIMARY KEY (id)
 );
 
@@ -495,6 +513,16 @@ CREATE TABLE twinbox_retention (
   consumer text COLLATE "C" NOT NULL,
   retention interval NOT NULL,
   CONSTRAINT twinbox_retention_pkey PRIMARY KEY (topic_name, consumer)
+);
+
+-- When a consumer or a query was last retired. The view twinbox_part says whether it has returned since.
+CREATE TABLE twinbox_retirement (
+  part text NOT NULL,
+  name text COLLATE "C" NOT NULL,
+  retired_at timestamptz NOT NULL DEFAULT now(),
+  -- How long the consumer's discarded messages are kept.
+  retention interval NOT NULL DEFAULT '31 days'::interval,
+  CONSTRAINT twinbox_retirement_pkey PRIMARY KEY (part, name)
 );
 
 -- When a topic's produce or a consumer's reconcile is due. While a new schedule is rolled out, the job has a row for each.
@@ -773,15 +801,20 @@ SELECT id, topic_name, source, ordering_key, NULL, 'scheduled', due_at, 0, NULL,
 FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
--- The unresolved differences in totals that `reconcile` has found. A difference is resolved once an operator accepts it,
--- or a later run finds none.
+-- The unresolved differences in totals that `reconcile` has found and, under the empty name, the events that need a
+-- repair. They are resolved once an operator accepts them, or a later run covers their time range and finds nothing else
+-- than what was accepted.
 CREATE VIEW reconcile_open AS
-SELECT id, consumer, name, checked_at, since
+SELECT id, consumer, name, checked_at, since, first_lost_at
 FROM reconcile_result AS d
-WHERE result = 'different' AND accepted_at IS NULL
+WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 'failed' AND findings IS NOT NULL)
   AND NOT EXISTS (SELECT FROM reconcile_result
-                  WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
-                    AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
+                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at
+                    AND (result = 'balanced' OR result = d.result AND accepted_at IS NOT NULL OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND is_excused IS NOT NULL END)
+                    AND unsettled = 0 AND since <= greatest(d.since, origin)
+                    -- Earlier versions do not know all faults of events, so their results do not resolve them.
+                    AND CASE name WHEN '' THEN is_excused IS NOT NULL ELSE until >= d.until END
+                  OFFSET 0);
 
 -- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same
 -- group_id failed in the same way, so an operator can repair them together.
@@ -828,6 +861,26 @@ SELECT held_at, active_at AS backup, cause, released,
        'Run restore, which begins with a dry run (docs/restore.md)' AS advice
 FROM twinbox_database
 WHERE held_at IS NOT NULL;
+
+-- Lists the consumers and the queries that this database knows, and when each last showed a sign of life. A query's name
+-- is TOPIC/SOURCE. Any sign of life ends a retirement.
+CREATE VIEW twinbox_part AS
+SELECT part, name, seen_at, is_retired, is_silent AND NOT is_retired AS is_missing
+FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM twinbox_process WHERE part = 'consume' AND name = consumer)),
+             (seen_at > now() - interval '1 minute') IS NOT TRUE, consumer IN (SELECT consumer FROM twinbox_retention)
+      FROM (SELECT used_by FROM twinbox_name WHERE setting = 'topic.name' UNION SELECT consumer FROM twinbox_retention) AS known (consumer)
+      LEFT JOIN transactional_inbox_consumer USING (consumer)
+      WHERE consumer <> ''
+      UNION ALL
+      SELECT 'produce', topic || '/' || source, greatest(max(seen_at), (SELECT max(started_at) FROM produce_run WHERE (topic_name, source) = (topic, known.source))),
+             -- The maintain process that expects a query's nightly reconcile also reports its schedule every minute.
+             (max(seen_at) < now() - interval '5 minutes') IS TRUE
+               AND EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL), false
+      FROM (SELECT name, source, seen_at FROM twinbox_tick WHERE job = 'produce'
+            UNION ALL SELECT topic_name, source, NULL FROM produce_watermark) AS known (topic, source, seen_at)
+      GROUP BY topic, source) AS known (part, name, seen_at, is_silent, is_maintained)
+LEFT JOIN twinbox_retirement USING (part, name)
+CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 
 -- Lists each pause, with the number of processes that have confirmed it, and the names of those that have not. A process
 -- without a heartbeat for a minute counts as stopped.
@@ -1054,6 +1107,11 @@ FROM twinbox_pause AS p;
 -- inbox_next_step(state text, call_state text, replay boolean, key text) RETURNS text
 --   Returns a text that tells an operator what happens next to a stored message, or how to repair it.
 --   Defined in V37, V42, V55.
+
+-- inbox_not_received(topic text, consumers text[]) RETURNS TABLE(consumer text, events bigint, since timestamptz)
+--   Estimates each consumer's backlog, which the database does not know, by checking which of the topic's newest 1,000
+--   events have arrived. It looks back two nights, after which `reconcile` has reported what is lost.
+--   Defined in V57.
 
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
@@ -1396,9 +1454,9 @@ FROM twinbox_pause AS p;
 --   Defined in V22, V55.
 
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
---   Records that an operator accepts the differences that `reconcile` found between source and ledger totals. No amount is
---   corrected.
---   Defined in V40.
+--   Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's
+--   events. Nothing is corrected.
+--   Defined in V40, V57.
 
 -- reconcile_arrival(its_consumer text, key_parts text, event uuid) RETURNS timestamptz
 --   Returns the time at which a consumer with a custom message key (twinbox.consume.key) applied or last attempted an event.
@@ -1411,7 +1469,7 @@ FROM twinbox_pause AS p;
 
 -- reconcile_expect(its_consumer text, names text[], nightly boolean) RETURNS void
 --   Records the names of the totals that `reconcile` compares for a consumer, and whether it does so every night.
---   Defined in V33.
+--   Defined in V33, V57.
 
 -- reconcile_first_keys(its_consumer text) RETURNS text[]
 --   Returns the 1,000 oldest message keys in a consumer's inbox.
@@ -1421,19 +1479,28 @@ FROM twinbox_pause AS p;
 --   Returns whether a topic has published or discarded an event before the given time.
 --   Defined in V54.
 
+-- reconcile_is_accepted(its_consumer text, its_name text, its_findings text[]) RETURNS boolean
+--   Returns whether an operator has accepted all of these findings.
+--   Defined in V57.
+
 -- reconcile_is_quiet() RETURNS boolean
 --   Returns whether nothing in this database is paused, and no event is on its way to any of its consumers.
---   Defined in V40.
+--   Defined in V40, V57.
+
+-- reconcile_not_received(its_topic text, its_consumer text, key_parts text, since timestamptz, until timestamptz) RETURNS SETOF uuid
+--   Returns the published events that a consumer with a custom message key has not received. It cannot tell for events whose
+--   payload was deleted.
+--   Defined in V57.
 
 -- reconcile_record(comparison jsonb) RETURNS void
---   Adds a row to reconcile_result.
---   Defined in V32, V40.
+--   Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before.
+--   Defined in V32, V40, V57.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
 --   Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is
---   the id of the newest result with an unresolved difference. If there is none, it is the id of the newest result whose
---   totals matched.
---   Defined in V33, V40.
+--   the id of the newest result that is unresolved. If there is none, it is the id of the newest result whose totals
+--   matched.
+--   Defined in V33, V40, V57.
 
 -- reconcile_unapplied(its_topic text, its_consumer text, key_parts text) RETURNS TABLE(created_at timestamptz, stuck boolean)
 --   Returns the events that a consumer has not applied yet. "stuck" is true if an event has failed three times or is no
@@ -1449,7 +1516,7 @@ FROM twinbox_pause AS p;
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
---   Defined in V20, V36, V50.
+--   Defined in V20, V36, V50, V57.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute
@@ -1578,6 +1645,10 @@ FROM twinbox_pause AS p;
 --   Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
 --   Defined in V20, V26, V38, V42, V51, V55.
 
+-- twinbox_report_routes(its_process uuid, stopped text[], login text) RETURNS void
+--   Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.
+--   Defined in V57.
+
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or
 --   messages.
@@ -1586,6 +1657,11 @@ FROM twinbox_pause AS p;
 -- twinbox_resume(its_part text, its_name text, why text) RETURNS bigint
 --   Ends a pause. Returns 0 if there was none.
 --   Defined in V36.
+
+-- twinbox_retire(its_name text, why text) RETURNS bigint
+--   Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so
+--   a return repeats nothing.
+--   Defined in V57.
 
 -- twinbox_server(OUT server text, OUT timeline text) RETURNS record
 --   Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to

@@ -11,6 +11,10 @@ tests:
         values: 0x10 3600x90
       - series: twinbox_scheduled_overdue_seconds{topic="reminders"}
         values: 0x10 3600x90
+      - series: twinbox_backlog_age_seconds{topic="invoices", consumer="ledger"}
+        values: 0x10 3600x90
+      - series: twinbox_parts_not_running{topic="invoices", part="consume", name="ledger"}
+        values: 0x10 1x90
       - series: twinbox_pubsub_up{topic="invoices"}
         values: 1x10 0x90
       # Seconds since 1970, which is when this test starts.
@@ -69,6 +73,8 @@ tests:
           - {labels: '{alertname="TwinboxOutboxDelayed"}', value: 1}
           - {labels: '{alertname="TwinboxScheduledOverdue"}', value: 1}
           - {labels: '{alertname="TwinboxSubscriptionDelayed"}', value: 1}
+          - {labels: '{alertname="TwinboxNotReceived"}', value: 1}
+          - {labels: '{alertname="TwinboxNotRunning"}', value: 1}
           - {labels: '{alertname="TwinboxPubSubDown"}', value: 1}
           - {labels: '{alertname="TwinboxCallsFailing"}', value: 1}
           - {labels: '{alertname="TwinboxProduceDelayed"}', value: 1}

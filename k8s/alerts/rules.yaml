@@ -38,6 +38,21 @@ spec:
           annotations:
             summary: 'The oldest unacknowledged message in subscription {{ $labels.subscription_id }} is {{ $value | humanizeDuration }} old'
             runbook: docs/runbook.md#twinboxsubscriptiondelayed
+        - alert: TwinboxNotReceived
+          expr: max by (topic, consumer) (twinbox_backlog_age_seconds) > 1800
+          labels:
+            severity: critical
+          annotations:
+            summary: 'Consumer {{ $labels.consumer }} has not received an event that was published {{ $value | humanizeDuration }} ago'
+            runbook: docs/runbook.md#twinboxnotreceived
+        - alert: TwinboxNotRunning
+          expr: max by (part, name) (twinbox_parts_not_running) > 0
+          for: 30m
+          labels:
+            severity: critical
+          annotations:
+            summary: '{{ $labels.name }} ({{ $labels.part }}) is not running, or one of its routes was stopped'
+            runbook: docs/runbook.md#twinboxnotrunning
         - alert: TwinboxPubSubDown
           expr: min by (topic) (twinbox_pubsub_up) < 1
           for: 2m
@@ -152,7 +167,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: 'The nightly reconcile of consumer {{ $labels.consumer }} has failed (totals: {{ $labels.pair }})'
+            summary: 'The nightly reconcile of consumer {{ $labels.consumer }} has failed, or found events to repair (totals: {{ $labels.pair }})'
             runbook: docs/runbook.md#twinboxreconcilefailed
         # Two nights, and two hours for the run.
         - alert: TwinboxReconcileOverdue

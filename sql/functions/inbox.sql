@@ -514,6 +514,32 @@ AS $$
   FROM (SELECT min(next_step) FROM call_rule WHERE call_rule.state = call_state) AS rule (next_step)
 $$;
 
+-- ==== inbox_not_received
+-- Estimates each consumer's backlog, which the database does not know, by checking which of the topic's newest 1,000 events have arrived. It looks
+-- back two nights, after which `reconcile` has reported what is lost.
+
+CREATE OR REPLACE FUNCTION inbox_not_received(topic text, consumers text[])
+RETURNS TABLE (consumer text, events bigint, since timestamptz)
+LANGUAGE sql
+STABLE
+AS $$
+  WITH recent AS MATERIALIZED (
+    SELECT CAST(id AS text) AS key, (SELECT done_at FROM pubsub_outbox_done WHERE id = o.id AND message_id IS NOT NULL)
+    FROM pubsub_outbox AS o
+    WHERE topic_name = topic AND created_at > now() - interval '50 hours'
+    ORDER BY created_at DESC
+    LIMIT 1000
+  ),
+  expecting AS MATERIALIZED (
+    -- Leave out events from before the consumer began, and those that an operator has accepted as lost.
+    SELECT consumer, greatest(began_at, 'epoch', (SELECT CASE WHEN accepted_at IS NOT NULL THEN checked_at - interval '15 minutes' END
+                                                  FROM reconcile_result WHERE consumer = c.consumer AND name = '' ORDER BY checked_at DESC LIMIT 1)) AS start
+    FROM transactional_inbox_consumer AS c
+    WHERE consumer = ANY (consumers) AND receives_all
+  )
+  SELECT consumer, count(*), min(done_at) FROM expecting, recent WHERE done_at >= start AND NOT inbox_knows(consumer, key) GROUP BY consumer
+$$;
+
 -- ==== inbox_note_failure
 
 CREATE OR REPLACE FUNCTION inbox_note_failure()

@@ -2,7 +2,7 @@
 -- sql/schema/R__roles.sql sets who may call each function, and its final search path.
 
 -- ==== reconcile_accept
--- Records that an operator accepts the differences that `reconcile` found between source and ledger totals. No amount is corrected.
+-- Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's events. Nothing is corrected.
 
 CREATE OR REPLACE FUNCTION reconcile_accept(its_consumer text, its_name text, why text)
 RETURNS bigint
@@ -14,6 +14,7 @@ AS $$
     UPDATE reconcile_result
     SET accepted_at = now()
     WHERE id IN (SELECT id FROM reconcile_open WHERE consumer = its_consumer AND name = its_name)
+       OR id IN (SELECT latest FROM reconcile_status() WHERE consumer = its_consumer AND name = its_name) AND findings IS NOT NULL AND accepted_at IS NULL
     RETURNING format('%s/%s from %s until %s', consumer, name, since, until) AS difference
   )
   SELECT twinbox_audit_add('reconcile_accept', why, array_agg(difference))
@@ -73,8 +74,10 @@ AS $$
   GROUP BY name
   ORDER BY name
   ON CONFLICT ON CONSTRAINT reconcile_pair_pkey
-  DO UPDATE SET scheduled_since = CASE WHEN excluded.scheduled_since IS NOT NULL THEN coalesce(p.scheduled_since, now()) END,
-                removed_at = excluded.removed_at
+  DO UPDATE SET scheduled_since = CASE WHEN excluded.scheduled_since IS NOT NULL
+                                       THEN coalesce(CASE WHEN p.removed_at IS NULL THEN p.scheduled_since END, now()) END,
+                -- The empty name stands for the folder's events, which a nightly run also checks if there are totals.
+                removed_at = CASE WHEN p.name = '' AND nightly AND names <> '{}' THEN p.removed_at ELSE excluded.removed_at END
 $$;
 
 -- ==== reconcile_first_keys
@@ -115,6 +118,18 @@ STRICT
 SET enable_seqscan TO off
 AS $$ SELECT EXISTS (SELECT FROM pubsub_outbox_done WHERE topic_name = topic AND done_at < until) $$;
 
+-- ==== reconcile_is_accepted
+-- Returns whether an operator has accepted all of these findings.
+
+CREATE OR REPLACE FUNCTION reconcile_is_accepted(its_consumer text, its_name text, its_findings text[])
+RETURNS boolean
+LANGUAGE sql
+STABLE
+STRICT
+AS $$
+  SELECT its_findings <@ ARRAY(SELECT DISTINCT unnest(findings) FROM reconcile_result WHERE consumer = its_consumer AND name = its_name AND accepted_at IS NOT NULL)
+$$;
+
 -- ==== reconcile_is_quiet
 -- Returns whether nothing in this database is paused, and no event is on its way to any of its consumers.
 
@@ -130,11 +145,30 @@ AS $$
     FROM (SELECT DISTINCT value FROM twinbox_name WHERE setting = 'topic.name') AS topic (name),
          twinbox_consumers(topic.name, '', NULL) AS c,
          reconcile_unapplied(topic.name, c.consumer, coalesce(c.key_parts, 'attributes.outbox_id'))
-    WHERE NOT stuck)
+    WHERE NOT stuck AND c.consumer NOT IN (SELECT name FROM twinbox_part WHERE part = 'consume' AND is_retired))
+$$;
+
+-- ==== reconcile_not_received
+-- Returns the published events that a consumer with a custom message key has not received. It cannot tell for events whose payload was deleted.
+
+CREATE OR REPLACE FUNCTION reconcile_not_received(its_topic text, its_consumer text, key_parts text, since timestamptz, until timestamptz)
+RETURNS SETOF uuid
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  SELECT id
+  FROM (SELECT id, inbox_message_key(key_parts, o.payload, CAST(o.attributes || jsonb_build_object('outbox_id', id) AS json), d.message_id)
+        FROM pubsub_outbox_done AS d
+        JOIN pubsub_outbox AS o USING (id)
+        WHERE d.topic_name = its_topic AND d.message_id IS NOT NULL AND d.done_at >= since AND d.done_at < until
+        OFFSET 0) AS event (id, key)
+  WHERE key IS NOT NULL AND NOT inbox_knows(its_consumer, key)
 $$;
 
 -- ==== reconcile_record
--- Adds a row to reconcile_result.
+-- Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before.
 
 CREATE OR REPLACE FUNCTION reconcile_record(comparison jsonb)
 RETURNS void
@@ -143,14 +177,20 @@ SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
   INSERT INTO reconcile_result
-    (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, unsettled)
-  SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, coalesce(unsettled, 0)
+    (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, unsettled,
+     findings, first_lost_at, is_excused, accepted_at)
+  SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, coalesce(unsettled, 0),
+         findings, first_lost_at, is_excused, CASE WHEN reconcile_is_accepted(consumer, name, findings) THEN now() END
   FROM jsonb_populate_record(CAST(NULL AS reconcile_result), comparison);
+
+  UPDATE reconcile_result
+  SET may_be_open = false
+  WHERE may_be_open AND consumer = comparison ->> 'consumer' AND id NOT IN (SELECT id FROM reconcile_open);
 $$;
 
 -- ==== reconcile_status
 -- Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is the id of the newest result
--- with an unresolved difference. If there is none, it is the id of the newest result whose totals matched.
+-- that is unresolved. If there is none, it is the id of the newest result whose totals matched.
 
 CREATE OR REPLACE FUNCTION reconcile_status()
 RETURNS TABLE (consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
@@ -159,22 +199,36 @@ STABLE
 SECURITY DEFINER
 SET search_path FROM CURRENT
 AS $$
+  WITH RECURSIVE compared AS (
+    -- Jump from one name to the next, which takes one index lookup each instead of a scan of all results.
+    (SELECT consumer, name FROM reconcile_result ORDER BY 1, 2 LIMIT 1)
+    UNION ALL
+    SELECT next.* FROM compared AS c, LATERAL (SELECT consumer, name FROM reconcile_result WHERE (consumer, name) > (c.consumer, c.name) ORDER BY 1, 2 LIMIT 1) AS next
+  )
   SELECT p.consumer, p.name,
-         CASE WHEN different.id IS NOT NULL THEN 'different'
+         CASE WHEN open.id IS NOT NULL THEN CASE WHEN p.name = '' THEN 'failed' ELSE 'different' END
               -- A comparison is overdue after two days, plus two hours for the run. The alert TwinboxReconcileOverdue has the same limit.
               WHEN unconfirmed.since < now() - interval '50 hours' THEN 'overdue'
-              WHEN latest.accepted_at IS NOT NULL THEN 'accepted'
-              ELSE coalesce(latest.result, 'not compared yet') END,
-         coalesce(different.id, balanced.id), latest.id, balanced.checked_at, unconfirmed.since
-  FROM (reconcile_pair FULL JOIN (SELECT DISTINCT consumer, name FROM reconcile_result) AS compared USING (consumer, name)) AS p
+              WHEN counted.result = 'failed' AND counted.accepted_at IS NULL THEN
+                -- After a good night, a failure counts only when `serve` has used up its attempts (sql/ticks/claim.sql).
+                CASE WHEN unconfirmed.since > now() - interval '30 hours'
+                      AND EXISTS (SELECT FROM twinbox_tick AS t WHERE job = 'reconcile' AND t.name = p.consumer AND (attempts IN (1, 2) OR attempts = 3 AND leased_until > now()))
+                     THEN 'retrying' ELSE 'failed' END
+              WHEN coalesce(latest.accepted_at, counted.accepted_at) IS NOT NULL THEN 'accepted'
+              ELSE coalesce(nullif(latest.result, 'failed'), counted.result, 'not compared yet') END,
+         coalesce(open.id, balanced.id), latest.id, balanced.checked_at, unconfirmed.since
+  FROM (reconcile_pair FULL JOIN compared USING (consumer, name)) AS p
   LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name ORDER BY checked_at DESC LIMIT 1) AS latest ON true
+  -- A run by hand counts only if it has a verdict, because it may have failed for lack of a person's permissions or settings.
+  LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name AND (scheduled OR result IN ('balanced', 'different') OR name = '')
+                     ORDER BY checked_at DESC LIMIT 1) AS counted ON true
   LEFT JOIN LATERAL (SELECT * FROM reconcile_result WHERE consumer = p.consumer AND name = p.name AND result = 'balanced'
                      ORDER BY checked_at DESC LIMIT 1) AS balanced ON true
   CROSS JOIN LATERAL (SELECT max(checked_at) FROM reconcile_result
-                      WHERE consumer = p.consumer AND name = p.name AND result = 'balanced' AND scheduled) AS confirmed (at)
-  LEFT JOIN LATERAL (SELECT id FROM reconcile_open WHERE consumer = p.consumer AND name = p.name ORDER BY checked_at DESC LIMIT 1) AS different ON true
+                      WHERE consumer = p.consumer AND name = p.name AND scheduled AND (result = 'balanced' OR is_excused OR accepted_at IS NOT NULL)) AS confirmed (at)
+  LEFT JOIN (SELECT DISTINCT ON (consumer, name) * FROM reconcile_open ORDER BY consumer, name, checked_at DESC) AS open ON (open.consumer, open.name) = (p.consumer, p.name)
   CROSS JOIN LATERAL (SELECT CASE WHEN p.scheduled_since IS NOT NULL THEN greatest(p.scheduled_since, confirmed.at) END) AS unconfirmed (since)
-  WHERE p.removed_at IS NULL OR latest.checked_at > p.removed_at
+  WHERE p.removed_at IS NULL OR latest.checked_at > p.removed_at OR p.name = '' AND open.id IS NOT NULL
 $$;
 
 -- ==== reconcile_unapplied

@@ -83,7 +83,7 @@ BEGIN
     SELECT string_agg(DISTINCT consumer, ', '), array_remove(array_agg(idempotency_key), NULL) INTO new.name, new.keys
     FROM transactional_inbox_dead_letter
     WHERE id = ANY (ARRAY(SELECT CAST(given AS bigint) FROM unnest(new.ids) AS given WHERE given ~ '^[0-9]{1,18}$'));
-  ELSIF new.action IN ('pause', 'resume') THEN
+  ELSIF new.action IN ('pause', 'resume', 'retire', 'stop_route', 'start_route') THEN
     new.name := substring(new.ids[1] FROM ' (.*)');
   ELSE
     new.name := coalesce((SELECT topic_name FROM pubsub_outbox WHERE id = twinbox_uuid(new.ids[1])),
@@ -862,6 +862,26 @@ AS $$
                                                        CASE WHEN call_state = 'unknown' AND at_most_once THEN 'at most once' END), has_key)
 $$;
 
+-- ==== twinbox_report_routes
+-- Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.
+
+CREATE OR REPLACE FUNCTION twinbox_report_routes(its_process uuid, stopped text[], login text)
+RETURNS void
+LANGUAGE sql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  INSERT INTO twinbox_audit (who, action, reason, ids)
+  SELECT session_user || '/' || login, CASE WHEN route = ANY (stopped) THEN 'stop_route' ELSE 'start_route' END,
+         'Through Hawtio or JMX, in the process ' || process, ARRAY[route || ' ' || name]
+  FROM twinbox_process, unnest(stopped || stopped_routes) AS route
+  WHERE id = its_process AND (route = ANY (stopped)) <> (route = ANY (stopped_routes));
+
+  UPDATE twinbox_process
+  SET stopped_routes = stopped, stopped_at = CASE WHEN stopped <> '{}' THEN coalesce(stopped_at, now()) END
+  WHERE id = its_process AND stopped_routes <> stopped;
+$$;
+
 -- ==== twinbox_resolve
 -- Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or messages.
 
@@ -908,6 +928,59 @@ AS $$
   )
   SELECT twinbox_audit_add('resume', why, array_agg(id))
   FROM resumed
+$$;
+
+-- ==== twinbox_retire
+-- Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so a return repeats nothing.
+
+CREATE OR REPLACE FUNCTION twinbox_retire(its_name text, why text)
+RETURNS bigint
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  it       record;
+  obstacle text;
+BEGIN
+  SELECT * INTO it FROM twinbox_part WHERE name = its_name ORDER BY is_retired, seen_at NULLS FIRST;
+  IF NOT FOUND AND its_name NOT IN (SELECT name FROM twinbox_retirement) THEN
+    RAISE EXCEPTION 'This database knows no consumer or query named %. It knows: %', its_name,
+      (SELECT coalesce(string_agg(name, ', ' ORDER BY name), 'none') FROM twinbox_part WHERE NOT is_retired) USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  obstacle := CASE
+    WHEN it.seen_at > now() - interval '2 minutes'
+      THEN 'it has been running in the last two minutes. Remove its folder from the deployment, wait, and try again'
+    WHEN EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_name AND discarded_at IS NULL)
+      THEN 'it has stored messages. Deploy it again until it has applied them, or give them up with inbox-discard. The command failures lists those that have failed'
+    WHEN EXISTS (SELECT FROM transactional_inbox_call AS c WHERE consumer = its_name AND NOT waived AND (open_calls > 0 OR answer IS NOT NULL OR partly_done)
+                   AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_name AND idempotency_key = c.idempotency_key))
+      THEN 'it has begun calls whose messages are not applied. Deploy it again until it has finished them. If its subscription is gone, reconcile says how to deliver them again'
+    WHEN EXISTS (SELECT FROM reconcile_status() AS s JOIN reconcile_open AS o ON o.id = s.verdict WHERE s.consumer = its_name)
+      THEN 'reconcile has found a difference or a fault that is still open. The command overview says how to repair or accept it'
+    WHEN EXISTS (SELECT FROM twinbox_pause WHERE part = 'consume' AND name = its_name)
+      THEN 'it is paused. If the reason for the pause no longer holds, run resume'
+  END;
+  IF obstacle IS NOT NULL THEN
+    RAISE EXCEPTION '% cannot be retired, because %.', its_name, obstacle;
+  ELSIF it.is_retired IS NOT FALSE THEN
+    RETURN 0;
+  END IF;
+
+  WITH maintained AS (DELETE FROM twinbox_retention WHERE consumer = its_name RETURNING retention)
+  INSERT INTO twinbox_retirement (part, name, retention)
+  SELECT it.part, its_name, coalesce(max(retention), '31 days') FROM maintained
+  ON CONFLICT ON CONSTRAINT twinbox_retirement_pkey DO UPDATE SET retired_at = now(), retention = excluded.retention;
+
+  INSERT INTO reconcile_pair (consumer, name, removed_at)
+  SELECT consumer, name, now() FROM reconcile_status() WHERE consumer = its_name
+  ON CONFLICT ON CONSTRAINT reconcile_pair_pkey DO UPDATE SET removed_at = now();
+
+  -- Without its schedule's row, a query that returns waits for its next scheduled time.
+  DELETE FROM twinbox_tick WHERE its_name = CASE job WHEN 'produce' THEN name || '/' || source ELSE name END;
+  PERFORM produce_clear_rejects(topic_name, source, why) FROM produce_reject WHERE topic_name || '/' || source = its_name GROUP BY topic_name, source;
+  RETURN twinbox_audit_add('retire', why, ARRAY[it.part || ' ' || its_name]);
+END
 $$;
 
 -- ==== twinbox_server

@@ -272,15 +272,20 @@ FROM pubsub_outbox_scheduled AS s
 WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = s.id) AND NOT EXISTS (SELECT FROM pubsub_outbox_done WHERE id = s.id);
 
 -- ==== reconcile_open
--- The unresolved differences in totals that `reconcile` has found. A difference is resolved once an operator accepts it, or a later run finds none.
+-- The unresolved differences in totals that `reconcile` has found and, under the empty name, the events that need a repair. They are resolved once an
+-- operator accepts them, or a later run covers their time range and finds nothing else than what was accepted.
 
 CREATE OR REPLACE VIEW reconcile_open AS
-SELECT id, consumer, name, checked_at, since
+SELECT id, consumer, name, checked_at, since, first_lost_at
 FROM reconcile_result AS d
-WHERE result = 'different' AND accepted_at IS NULL
+WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 'failed' AND findings IS NOT NULL)
   AND NOT EXISTS (SELECT FROM reconcile_result
-                  WHERE consumer = d.consumer AND name = d.name AND result = 'balanced' AND checked_at > d.checked_at
-                    AND unsettled = 0 AND since <= greatest(d.since, origin) AND until >= d.until);
+                  WHERE consumer = d.consumer AND name = d.name AND checked_at > d.checked_at
+                    AND (result = 'balanced' OR result = d.result AND accepted_at IS NOT NULL OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND is_excused IS NOT NULL END)
+                    AND unsettled = 0 AND since <= greatest(d.since, origin)
+                    -- Earlier versions do not know all faults of events, so their results do not resolve them.
+                    AND CASE name WHEN '' THEN is_excused IS NOT NULL ELSE until >= d.until END
+                  OFFSET 0);
 
 -- ==== twinbox_failure
 -- Lists the events and messages that are failing or dead. The column "name" is their topic or consumer. Rows with the same group_id failed in the
@@ -330,6 +335,28 @@ SELECT held_at, active_at AS backup, cause, released,
        'Run restore, which begins with a dry run (docs/restore.md)' AS advice
 FROM twinbox_database
 WHERE held_at IS NOT NULL;
+
+-- ==== twinbox_part
+-- Lists the consumers and the queries that this database knows, and when each last showed a sign of life. A query's name is TOPIC/SOURCE.
+-- Any sign of life ends a retirement.
+
+CREATE OR REPLACE VIEW twinbox_part AS
+SELECT part, name, seen_at, is_retired, is_silent AND NOT is_retired AS is_missing
+FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM twinbox_process WHERE part = 'consume' AND name = consumer)),
+             (seen_at > now() - interval '1 minute') IS NOT TRUE, consumer IN (SELECT consumer FROM twinbox_retention)
+      FROM (SELECT used_by FROM twinbox_name WHERE setting = 'topic.name' UNION SELECT consumer FROM twinbox_retention) AS known (consumer)
+      LEFT JOIN transactional_inbox_consumer USING (consumer)
+      WHERE consumer <> ''
+      UNION ALL
+      SELECT 'produce', topic || '/' || source, greatest(max(seen_at), (SELECT max(started_at) FROM produce_run WHERE (topic_name, source) = (topic, known.source))),
+             -- The maintain process that expects a query's nightly reconcile also reports its schedule every minute.
+             (max(seen_at) < now() - interval '5 minutes') IS TRUE
+               AND EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL), false
+      FROM (SELECT name, source, seen_at FROM twinbox_tick WHERE job = 'produce'
+            UNION ALL SELECT topic_name, source, NULL FROM produce_watermark) AS known (topic, source, seen_at)
+      GROUP BY topic, source) AS known (part, name, seen_at, is_silent, is_maintained)
+LEFT JOIN twinbox_retirement USING (part, name)
+CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;
 
 -- ==== twinbox_pause_status
 -- Lists each pause, with the number of processes that have confirmed it, and the names of those that have not. A process without a heartbeat for

@@ -21,4 +21,5 @@ SELECT w.topic_name AS topic, w.source,
           AND b.started_at >= date_trunc('day', now(), 'UTC')) AS billed_bytes_today
 FROM (SELECT * FROM produce_watermark FULL JOIN produce_schedule USING (topic_name, source) WHERE until IS NULL) AS w
 LEFT JOIN produce_run AS r USING (topic_name, source, backfill)
+WHERE w.topic_name || '/' || w.source NOT IN (SELECT name FROM twinbox_part WHERE part = 'produce' AND is_retired)
 GROUP BY w.topic_name, w.source, w.watermark, w.overdue

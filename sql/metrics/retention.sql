@@ -31,9 +31,10 @@ oldest AS (
    ORDER BY created_at
    LIMIT 1)
   UNION ALL
-  SELECT coalesce(m.topic_name, 'consumer ' || consumer), l.discarded_at + coalesce(m.retention, '31 days')
+  SELECT coalesce(m.topic_name, 'consumer ' || consumer), l.discarded_at + coalesce(m.retention, r.retention, '31 days')
   FROM transactional_inbox_dead_letter AS l
   LEFT JOIN maintain AS m USING (consumer)
+  LEFT JOIN twinbox_retirement AS r ON (r.part, r.name) = ('consume', consumer)
   WHERE l.discarded_at IS NOT NULL AND l.erased_at IS NULL
 )
 SELECT topic_name AS topic, greatest(extract(EPOCH FROM now() - min(due_at)), 0) AS overdue_seconds

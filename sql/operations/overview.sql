@@ -1,20 +1,14 @@
 -- Follows the topic from BigQuery through the outbox and Pub/Sub to its consumers. For each step, it shows the backlog, what is failing or
--- dead, and since when. The last rows show whether the consumers' amounts balance.
-WITH consumer AS (
+-- dead, and since when. The last rows show whether the consumers' amounts balance. Each row that is not ok says what to do.
+WITH part AS MATERIALIZED (
+  TABLE twinbox_part
+),
+consumer AS (
   SELECT *
   FROM twinbox_consumers(:topic, :consumer, :key_parts) AS known
   LEFT JOIN transactional_inbox_consumer USING (consumer)
-  -- Hide consumers that seem to have been removed from the project.
-  WHERE consumer = :consumer OR consumer IN (SELECT consumer FROM twinbox_retention) OR (seen_at < now() - interval '1 day') IS NOT TRUE
+  WHERE consumer NOT IN (SELECT name FROM part WHERE part = 'consume' AND is_retired)
      OR EXISTS (SELECT FROM transactional_inbox_dead_letter AS l WHERE l.consumer = known.consumer AND discarded_at IS NULL)
-),
--- The database does not know a subscription's backlog, so estimate it by checking which of the newest events have arrived.
-recent AS MATERIALIZED (
-  SELECT CAST(id AS text) AS key, (SELECT done_at FROM pubsub_outbox_done WHERE id = o.id AND message_id IS NOT NULL)
-  FROM pubsub_outbox AS o
-  WHERE topic_name = :topic AND created_at > now() - interval '1 hour'
-  ORDER BY created_at DESC
-  LIMIT 1000
 ),
 fact (step, name, state, count, since, error) AS (
   SELECT 1, source, CASE WHEN r.error IS NULL THEN 'last run' ELSE 'last run failed' END, r.rows_queued, r.finished_at, r.error
@@ -22,9 +16,9 @@ fact (step, name, state, count, since, error) AS (
   CROSS JOIN LATERAL (SELECT rows_queued, finished_at, error FROM produce_run
                       WHERE topic_name = w.topic_name AND source = w.source AND backfill = '' AND finished_at IS NOT NULL
                       ORDER BY started_at DESC LIMIT 1) AS r
-  WHERE topic_name = :topic AND backfill = ''
+  WHERE topic_name = :topic AND backfill = '' AND topic_name || '/' || source NOT IN (SELECT name FROM part WHERE part = 'produce' AND is_retired)
   UNION ALL
-  SELECT 1, source, 'rejected', count(*), min(last_seen_at), min(reason) FROM produce_reject WHERE topic_name = :topic GROUP BY source
+  SELECT 1, substr(name, length(:topic) + 2), 'not running', NULL, seen_at, NULL FROM part WHERE part = 'produce' AND is_missing AND starts_with(name, :topic || '/')
   UNION ALL
   SELECT CASE WHEN w.source IS NULL THEN 2 ELSE 1 END, source, 'changed', count, last_seen_at, advice
   FROM produce_changed_summary()
@@ -40,10 +34,8 @@ fact (step, name, state, count, since, error) AS (
   SELECT 2, topic_name, 'scheduled and due', count(*), min(greatest(due_at, scheduled_at)), NULL
   FROM pubsub_outbox_scheduled WHERE topic_name = :topic AND due_at <= now() GROUP BY 2
   UNION ALL
-  SELECT 3, consumer, 'not received', count(*), min(done_at), NULL
-  FROM consumer, recent
-  WHERE key_parts = 'attributes.outbox_id' AND seen_at IS NOT NULL AND done_at IS NOT NULL AND NOT inbox_knows(consumer, key)
-  GROUP BY consumer
+  SELECT 3, consumer, 'not received', events, since, NULL
+  FROM inbox_not_received(:topic, ARRAY(SELECT consumer FROM consumer WHERE key_parts = 'attributes.outbox_id'))
   UNION ALL
   -- `twinbox run` signals that an edited handler failed to load by keeping a database session named "twinbox outdated ..." open.
   SELECT 4, consumer, 'running an old handler', NULL, seen_at, 'The edit has errors or needs a migration. See the output of the local run.'
@@ -59,6 +51,16 @@ detailed (step, name, state, count, since, error, detail) AS (
          'Still running: ' || still_running, who || ': ' || reason
   FROM twinbox_pause_status WHERE CASE part WHEN 'consume' THEN name IN (SELECT consumer FROM consumer) ELSE name = :topic END
   UNION ALL
+  SELECT CASE part WHEN 'produce' THEN 1 WHEN 'dispatch' THEN 2 ELSE 4 END, name, 'stopped', CAST(NULL AS bigint), min(stopped_at), NULL,
+         string_agg(format('%s in the process %s', array_to_string(stopped_routes, ', '), process), '; ')
+  FROM twinbox_process
+  WHERE stopped_at IS NOT NULL AND seen_at > now() - interval '1 minute' AND CASE part WHEN 'consume' THEN name IN (SELECT consumer FROM consumer) ELSE name = :topic END
+  GROUP BY part, name
+  UNION ALL
+  SELECT 1, source, 'rejected', count(*), min(last_seen_at), min(reason),
+         min(concat('One has ', coalesce('the event_key ' || left(nullif(event_key, ''), 100), 'no event_key'), ', and the watermark ' || watermark, '.'))
+  FROM produce_reject WHERE topic_name = :topic GROUP BY source
+  UNION ALL
   SELECT step, name, 'held', CAST(NULL AS bigint), held_at, why, advice
   FROM twinbox_hold, LATERAL (SELECT 2, CAST(:topic AS text) UNION ALL SELECT 4, consumer FROM consumer WHERE consumer <> ALL (released)) AS part (step, name)
   UNION ALL
@@ -67,31 +69,55 @@ detailed (step, name, state, count, since, error, detail) AS (
   FROM consumer, LATERAL (SELECT seen_at > now() - interval '1 minute') AS process (is_running)
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
-  UNION ALL
+),
+proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
   SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), CASE WHEN (s.name, s.state) = ('', 'balanced') THEN 'no faults' ELSE s.state END,
          nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
-         CASE WHEN s.name = '' THEN CASE WHEN latest.result <> 'balanced' THEN latest.reason END
+         CASE WHEN v.result = 'failed' THEN v.reason
+              WHEN latest.is_excused THEN NULL
+              WHEN s.name = '' THEN CASE WHEN latest.result <> 'balanced' THEN latest.reason END
               WHEN latest.result NOT IN ('balanced', 'different') THEN concat_ws(': ', 'The last run had no final result', latest.reason) END,
-         CASE WHEN s.name = '' THEN coalesce(nullif(v.reason, ''), 'The folder has no totals, so only its events are checked.')
-              WHEN s.state = 'accepted' THEN format('A difference was accepted: %s. audit says by whom, and why.', reconcile_describe(latest.totals))
+         CASE WHEN latest.is_excused AND s.state = latest.result THEN 'This raises no alarm. ' || latest.reason
+              WHEN s.name = '' THEN CASE WHEN s.state = 'balanced' THEN coalesce(nullif(v.reason, ''), 'This row is about events, and not about amounts.') END
+              WHEN s.state = 'accepted' THEN concat('A difference was accepted', ': ' || reconcile_describe(latest.totals), '. audit says by whom, and why.')
               ELSE initcap(v.result) || format(' from %s until %s: %s.', date_trunc('second', v.since), date_trunc('second', v.until), reconcile_describe(v.totals))
-                     || coalesce(' Differences: ' || reconcile_describe(v.examples), '') END
+                     || coalesce(' Differences: ' || reconcile_describe(v.examples), '') END,
+         s.consumer, coalesce(nullif(s.name, ''), 'events:' || s.consumer),
+         CASE WHEN v.result = 'failed' THEN CASE WHEN s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'removed'
+                                                 WHEN v.reason LIKE '% unread and due:%' THEN 'unread' ELSE 'faults' END
+              WHEN s.state = 'different' THEN NULL
+              WHEN s.state IN ('overdue', 'failed') AND s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'not running'
+              WHEN (s.state, latest.result) = ('overdue', 'nothing compared') AND latest.findings IS NOT NULL THEN 'empty' END
   FROM reconcile_status() AS s
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
   -- If `reconcile` checked a BigQuery query instead of a consumer, the column "consumer" holds the topic and source, as in 'orders/shop'.
   WHERE s.consumer IN (SELECT consumer FROM consumer) OR starts_with(s.consumer, :topic || '/')
+),
+all_facts AS (
+  TABLE proof
+  UNION ALL
+  SELECT *, CASE step WHEN 1 THEN :topic || '/' || name ELSE name END, NULL,
+         CASE WHEN step = 2 AND state IN ('waiting', 'scheduled and due')
+               AND NOT EXISTS (SELECT FROM twinbox_process WHERE part = 'dispatch' AND name = :topic AND seen_at > now() - interval '1 minute') THEN 'no dispatcher'
+              WHEN state IN ('not received', 'next run', 'last run')
+               AND CASE step WHEN 1 THEN :topic || '/' || name ELSE name END IN (SELECT name FROM part WHERE is_missing) THEN 'not running' END
+  FROM (SELECT *, NULL FROM fact UNION ALL TABLE detailed) AS fact
 )
 SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS step, name, state, count, since,
        CASE
-         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler') THEN 'needs repair'
-         WHEN state IN ('failing', 'held back', 'not running', 'paused', 'failed', 'nothing compared') THEN 'delayed'
+         WHEN state IN ('held', 'dead', 'rejected', 'changed', 'last run failed', 'different', 'overdue', 'running an old handler')
+           OR cause IN ('faults', 'unread', 'removed') THEN 'needs repair'
+         WHEN state IN ('failing', 'held back', 'not running', 'paused', 'stopped', 'failed') THEN 'delayed'
          WHEN step = 5 THEN 'ok'
          WHEN state = 'last run' AND name IN (SELECT source FROM produce_schedule WHERE topic_name = :topic) THEN 'ok'
          WHEN since < now() - CASE WHEN state IN ('last run', 'next run') THEN interval '1 hour' ELSE interval '1 minute' END THEN 'delayed'
          WHEN state = 'not received' AND count = 1000 THEN 'delayed'
          ELSE 'ok'
        END AS health,
-       error, detail
-FROM (SELECT *, NULL AS detail FROM fact UNION ALL TABLE detailed) AS fact
-ORDER BY fact.step, name, state
+       error, detail,
+       -- Twinbox replaces these columns with the column "advice", whose texts are in advice.properties.
+       coalesce(cause, state) AS advice_cause, folder AS advice_folder, pair AS advice_pair
+FROM all_facts AS fact
+-- Repairing events can also end a difference in amounts, so they come first.
+ORDER BY fact.step, (cause IN ('faults', 'unread')) IS NOT TRUE, name, state

@@ -10,4 +10,4 @@ LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
 LEFT JOIN reconcile_result AS later ON later.id = s.latest AND later.result NOT IN ('balanced', 'different')
 WHERE s.consumer IN (SELECT consumer FROM twinbox_consumers(:topic, :consumer, :key_parts)) OR starts_with(s.consumer, :topic || '/')
    OR :topic = '' AND :consumer = ''
-ORDER BY s.consumer, s.name
+ORDER BY s.consumer, s.name = '', s.name

@@ -36,14 +36,14 @@ changed AS (
   RETURNING id
 ),
 rejected AS (
-  INSERT INTO produce_reject (id, topic_name, source, event_key, reason, payload, attributes, ordering_key)
+  INSERT INTO produce_reject (id, topic_name, source, event_key, reason, payload, attributes, ordering_key, watermark)
   SELECT DISTINCT ON (j.id) j.*
   FROM (SELECT CAST(md5(concat_ws(chr(31), topic_name, source, event_key, payload_hash, attributes)) AS uuid) AS id,
-               topic_name, source, event_key, refusal, payload, attributes, ordering_key
+               topic_name, source, event_key, refusal, payload, attributes, ordering_key, watermark
         FROM page
         WHERE refusal IS NOT NULL) AS j
   ON CONFLICT ON CONSTRAINT produce_reject_pkey
-  DO UPDATE SET reason = excluded.reason, last_seen_at = now()
+  DO UPDATE SET reason = excluded.reason, watermark = excluded.watermark, last_seen_at = now()
   RETURNING id
 )
 UPDATE produce_run

@@ -14,14 +14,14 @@ different AS (
   SELECT :pair, names, total, bigquery, postgres
   FROM summed
   WHERE state IN ('different', 'NaN')
-  RETURNING names
+  RETURNING names, hashtextextended(concat_ws(' ', names, total, trim_scale(coalesce(postgres, 0) - coalesce(bigquery, 0))), 0) AS hash
 )
 SELECT ARRAY[currency] AS names, total,
        coalesce(sum(bigquery) FILTER (WHERE counts), 0) AS bigquery, coalesce(sum(postgres) FILTER (WHERE counts), 0) AS postgres,
        count(*) FILTER (WHERE counts) AS groups,
        bool_or(counts AND (bigquery <> 0 OR postgres <> 0)) AS has_amounts,
        (SELECT count(DISTINCT names) FROM different) AS differing, EXISTS (SELECT FROM summed WHERE state = 'NaN') AS has_nan,
-       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled') AS unsettled
+       (SELECT count(DISTINCT names) FROM summed WHERE state = 'unsettled') AS unsettled, (SELECT sum(hash) FROM different) AS hash
 FROM (SELECT *, names[(:currency)] AS currency, state IN ('equal', 'different', 'NaN') AS counts FROM summed) AS summed
 GROUP BY currency, total
 ORDER BY currency, total

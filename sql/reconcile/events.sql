@@ -1,5 +1,5 @@
 -- Records where `reconcile` finds each event of a time range. The column "place" is 1 for BigQuery, 2 for published, 4 for applied, 8 for the
--- outbox, and 16 for anything unusual, such as a failed or discarded event.
+-- outbox, 16 for anything unusual, such as a failed or discarded event, and 32 if a consumer with a custom message key has lost it.
 INSERT INTO sighting (id, place, event_key, watermark)
 SELECT outbox_event_id(:topic, :source, event_key), 1, event_key, watermark FROM source_event
 UNION ALL
@@ -19,6 +19,10 @@ FROM (SELECT id, CASE WHEN discard_reason IS NULL THEN 2 ELSE 16 END FROM pubsub
       SELECT twinbox_uuid(key), 16 FROM inbox_message WHERE consumer = :consumer AND (last_failed_at >= :from AND last_failed_at < :until OR state = 'discarded')
       UNION ALL
       SELECT id, 16 FROM produce_changed WHERE topic_name = :topic AND accepted_hash IS DISTINCT FROM payload_hash
+      UNION ALL
+      SELECT id, 16 + 32
+      FROM reconcile_not_received(:topic, :folder, :key_parts, greatest(CAST(:from AS timestamptz), :began_at), :lost_before) AS id
+      WHERE :follows_own_key
       OFFSET 0) AS seen (id, place)
 -- Skip message keys that are not UUIDs, because they come from publishers other than Twinbox.
 WHERE id IS NOT NULL

@@ -1,6 +1,6 @@
 -- Records the state of each event for `reconcile`, such as applied or lost. Runs once for each partition of the table "sighting".
 WITH event AS MATERIALIZED (
-  SELECT id, min(event_key) AS event_key, count(*) FILTER (WHERE place = 1) AS copies, min(watermark) AS watermark,
+  SELECT id, min(event_key) AS event_key, count(*) FILTER (WHERE place = 1) AS copies, min(watermark) AS watermark, bit_or(place) >= 32 AS is_lost,
          -- Flag the events that were published and applied normally. They only need counting, so the checks below skip them.
          bit_or(place) & 22 = CASE WHEN coalesce(:consumer, '') = '' THEN 2 ELSE 6 END AND count(*) FILTER (WHERE place = 1) < 2 AS is_done
   FROM sighting_slice
@@ -31,7 +31,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN l.state = 'discarded' AND l.call_state IN ('carried out', 'unknown') THEN 'discarded after a call'
          WHEN d.discard_reason IS NOT NULL AND c.refused_due_at IS NOT NULL THEN 'changed'
          WHEN d.discard_reason IS NOT NULL AND q.seq IS NULL OR l.state = 'discarded' THEN 'discarded'
-         WHEN coalesce(i.consumer, l.consumer) IS NOT NULL AND coalesce(o.id, d.id, s.id) IS NULL THEN 'not in the outbox'
+         WHEN coalesce(i.consumer, l.consumer) IS NOT NULL AND coalesce(o.id, d.id, s.id) IS NULL AND :receives_all THEN 'not in the outbox'
          WHEN i.consumer IS NOT NULL OR l.state = 'applied' THEN 'applied'
          WHEN l.state = 'dead' AND l.replay OR l.state = 'due' THEN 'in flight'
          WHEN l.state = 'dead' AND l.call_state = 'unknown' THEN 'unknown outcome'
@@ -43,12 +43,14 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN q.due_at = 'infinity' THEN 'dead'
          WHEN dead_event.id IS NOT NULL THEN 'held back by a dead event'
          WHEN q.seq IS NOT NULL THEN 'queued'
+         WHEN e.is_lost THEN 'lost'
          WHEN d.id IS NOT NULL AND coalesce(:consumer, '') = '' THEN 'published'
          -- Pub/Sub redelivers within 10 minutes, so a message counts as "failing" only if its last failure is recent.
          WHEN f.last_failed_at > now() - interval '15 minutes' THEN 'failing'
          WHEN d.done_at > now() - interval '15 minutes' THEN 'in flight'
          WHEN d.done_at >= :lost_before THEN CASE WHEN CAST(:paused_at AS timestamptz) IS NULL THEN 'waiting' ELSE 'paused' END
          WHEN d.done_at < :consumer_start THEN 'before the consumer began'
+         WHEN d.id IS NOT NULL AND NOT :receives_all THEN 'not expected'
          WHEN o.id IS NOT NULL THEN 'lost'
          WHEN d.id IS NOT NULL THEN 'lost and deleted'
          WHEN s.id IS NOT NULL THEN 'scheduled'
@@ -57,6 +59,7 @@ SELECT 1, e.id, coalesce(e.event_key, c.event_key), e.copies > 1, c.id IS NOT NU
          WHEN e.event_key IS NULL THEN 'rejected'
          -- The row is "missing" if it is too old for the next run of `produce` to read it.
          WHEN e.watermark < w.watermark - CAST(:lookback AS interval) THEN 'missing'
+         WHEN e.watermark < :due_before AND e.watermark >= :dated_from THEN 'unread and due'
          ELSE 'unread'
        END,
        start.beginning

@@ -6,37 +6,67 @@ WITH source AS (
          max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
          greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback
   FROM produce_run
-  WHERE topic_name = :topic AND backfill = ''
+  WHERE topic_name = :topic AND backfill = '' AND topic_name || '/' || source NOT IN (SELECT name FROM twinbox_part WHERE part = 'produce' AND is_retired)
   GROUP BY source
+  UNION ALL
+  -- A query that waits for its first run has read nothing, and is not behind.
+  SELECT source, NULL, 'epoch', CAST(:lookback AS interval)
+  FROM produce_schedule AS s
+  WHERE topic_name = :topic AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source, backfill) = (s.topic_name, s.source, ''))
+),
+-- Between the runs of a scheduled query, its nightly `reconcile` shows up to which time no row is waiting. Amounts can then be compared right up to
+-- the last run, and beyond it if services emit to the topic too. That `reconcile` sees no rows if the watermarks are ids.
+confirmed AS (
+  SELECT source, least(until, checked_at - lookback, greatest(read_at, (
+           SELECT CAST(:waiting_since AS timestamptz) - interval '1 day'
+           FROM pubsub_outbox_done
+           WHERE topic_name = :topic AND done_at >= :from AND source NOT IN (SELECT source FROM produce_watermark)
+           HAVING count(*) > 0))) AS complete_until
+  FROM source AS s
+  JOIN produce_schedule USING (source)
+  CROSS JOIN LATERAL (SELECT until, checked_at FROM reconcile_result
+                      WHERE consumer = CASE WHEN :has_query AND s.source = :source THEN :folder ELSE :topic || '/' || s.source END AND name = '' AND scheduled
+                        AND unsettled = 0 AND is_excused IS NOT NULL AND (result = 'balanced' OR is_excused)
+                      ORDER BY checked_at DESC LIMIT 1) AS nightly
+  WHERE topic_name = :topic AND read_at IS NOT NULL
+    AND NOT EXISTS (SELECT FROM produce_watermark WHERE (topic_name, source) = (:topic, s.source) AND watermark > 'epoch' AND watermark < '2000-01-01Z')
 ),
 scheduled AS (
-  SELECT coalesce(read_at - lookback, 'epoch') AS until, lookback,
+  SELECT greatest(coalesce(read_at - lookback, 'epoch'), complete_until) AS until, lookback, read_at, source,
          -- A source with a schedule counts as up to date until its next run is overdue, however long ago it was last read.
          CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at
   FROM source
+  LEFT JOIN confirmed USING (source)
   LEFT JOIN (SELECT source, overdue FROM produce_schedule WHERE topic_name = :topic AND seen_at > now() - interval '2 days') AS own USING (source)
   -- Ignore sources that are no longer in use. Assume so if a source has no schedule, and its last run is two days older than the topic's.
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
   -- If `produce` has never run for the topic, its events come from elsewhere, with an unknown delay. Allow at least a day for that delay.
-  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL
+  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL, NULL, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
+-- Stop comparing amounts where a recent `produce` run or backfill began to read, because its events may not have been applied yet. A run that is
+-- unfinished after two hours counts as crashed.
+recent AS (
+  SELECT min(since)
+  FROM produce_run
+  WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0) AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since
+),
 settled AS (
-  SELECT date_trunc('second', least(min(until), (
-           -- Stop comparing amounts where a recent `produce` run or backfill began to read, because its events may not have been applied yet. A run
-           -- that is unfinished after two hours counts as crashed.
-           SELECT min(since)
-           FROM produce_run
-           WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0)
-             AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since))) AS until,
+  SELECT date_trunc('second', least(min(until), (TABLE recent))) AS until,
+         -- A rare query is on schedule, but more than a day behind another query of the topic. Without it, the time range would end at "ahead".
+         min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours') AS rare_query,
+         date_trunc('second', least(max(until), (TABLE recent))) AS ahead,
          max(lookback) AS lookback,
          coalesce(min(current_at), now()) AS current_at,
          coalesce(min(until) FILTER (WHERE current_at IS NULL), now()) AS others_until
   FROM scheduled
 )
-SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
+SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet, rare_query, ahead,
+       -- If the consumer has applied events of the time range, its totals should not be empty. EXISTS would scan the inbox from its oldest key.
+       (SELECT count(*) > 0 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND (:has_source OR created_at < settled.until))
+         AND (NOT :has_source OR EXISTS (SELECT FROM produce_run WHERE topic_name = :topic AND rows_queued > 0 AND newest >= :from AND newest < settled.until)) AS has_applied,
        :waiting > 0 OR greatest(current_at - until, now() - others_until) >= lookback + interval '2 days' AS is_behind,
        -- Source rows in the outbox's own database commit together with their events, so there is no need to allow time for late rows.
        CASE WHEN is_quiet AND :has_outbox AND NOT :is_separate THEN :waiting_since ELSE until END AS settled_in_postgres,
@@ -45,7 +75,7 @@ SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet,
          WHEN (SELECT error IS NOT NULL FROM produce_run WHERE topic_name = :topic AND backfill = '' AND finished_at IS NOT NULL ORDER BY started_at DESC LIMIT 1)
            THEN 'The last run of produce has failed. Run the command produce-runs to see why.'
          WHEN :moving > 0 THEN format('Events in flight: %s.', :moving)
-         WHEN :has_source THEN 'produce may not have read the newest rows yet.'
+         WHEN :has_source OR EXISTS (TABLE source) THEN 'produce may not have read the newest rows yet.'
          ELSE 'The events of the newest rows may not have arrived yet.' END)
        || CASE WHEN until > :from THEN to_char(until AT TIME ZONE 'UTC', '" Only rows from before "YYYY-MM-DD"T"HH24:MI:SS"Z are final."')
                ELSE ' No part of this time range is final yet.' END AS cause

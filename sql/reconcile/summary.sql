@@ -11,15 +11,19 @@ counted AS (
   GROUP BY state
 )
 SELECT s.n, s.state, c.events, c.stored, s.kind = 'pending' AS pending,
-       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. See docs/runbook.md.'
+       CASE WHEN is_unsafe THEN s.next_step || ' A consumer of the topic began later, or would not recognise them by its message key, so a republish could apply them twice. docs/runbook.md#republished-events-and-calls says what to check, and how to deliver them then.'
+            WHEN s.state = 'published' AND :follows_own_key THEN NULL
+            WHEN s.state LIKE 'unread%' AND first_watermark BETWEEN :dated_from AND now() - interval '3 hours'
+              THEN s.next_step || format(' The oldest is from %s UTC, %s days ago.', to_char(first_watermark, 'YYYY-MM-DD HH24:MI'), round(extract(EPOCH FROM now() - first_watermark) / 86400, 1))
             ELSE s.next_step END AS next_step,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]
             ELSE ARRAY(SELECT name FROM event WHERE state = s.state ORDER BY name LIMIT :limit) END AS names,
        CASE WHEN s.kind <> 'fault' THEN 0 WHEN holders <> '{}' THEN cardinality(holders) ELSE c.events END AS named,
        -- open_since is the timestamp of the earliest BigQuery row whose event may still be applied.
        CASE WHEN s.kind = 'pending' THEN first_watermark
-            WHEN s.state IN ('missing', 'rejected', 'lost') THEN coalesce(first_watermark, 'epoch') END AS open_since,
+            WHEN s.state IN ('missing', 'unread and due', 'rejected', 'lost', 'not expected') THEN coalesce(first_watermark, 'epoch') END AS open_since,
        CASE WHEN is_unsafe IS NOT TRUE THEN CAST(:program AS text) END || ' ' || CASE s.state
+         WHEN 'unread and due' THEN 'produce'
          -- Suggest a backfill of whole days, because the topic's query may filter by a DATE column.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
                                     to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))

@@ -3,7 +3,7 @@
 -- Flyway runs this file whenever it has changed. The migration job runs it every time, because a dump may have left out the permissions, or the
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
 --
--- Functions were last changed in V56. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V57. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -21,6 +21,7 @@ BEGIN
              WHEN p.prorettype = CAST('trigger' AS regtype) THEN NULL
              WHEN p.proname IN ('outbox_put', 'outbox_schedule', 'outbox_cancel') THEN 'twinbox_emit, twinbox_consume'
              WHEN p.proname = 'outbox_move_due' THEN 'twinbox_dispatch'
+             WHEN p.proname = 'twinbox_report_routes' THEN 'twinbox_consume, twinbox_dispatch, twinbox_produce'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
              WHEN p.proname IN ('produce_refuse_copies', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
@@ -44,7 +45,8 @@ BEGIN
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
-        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names')
+        'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
+        'twinbox_retire', 'twinbox_report_routes', 'reconcile_not_received')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -97,7 +99,7 @@ BEGIN
   GRANT SELECT ON twinbox_pause_status TO twinbox_maintain, twinbox_read;
   GRANT SELECT ON twinbox_database, twinbox_hold, twinbox_restore
     TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;
-  GRANT SELECT ON twinbox_process TO twinbox_maintain;
+  GRANT SELECT ON twinbox_process, twinbox_part, twinbox_retirement TO twinbox_maintain;
 
   GRANT SELECT ON pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done TO twinbox_produce;
   GRANT INSERT (id, topic_name, source, event_key, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
@@ -155,16 +157,17 @@ BEGIN
     TO twinbox_reconcile;
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
-  GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule TO twinbox_reconcile;
-  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed) ON reconcile_result TO twinbox_reconcile;
+  GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule, twinbox_part TO twinbox_reconcile;
+  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed, findings, is_excused)
+    ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;
   GRANT SELECT (seq, topic_name, ordering_key, due_at) ON pubsub_outbox_queue TO twinbox_reconcile;
-  GRANT SELECT (id, topic_name, done_at, discard_reason, payload_hash) ON pubsub_outbox_done TO twinbox_reconcile;
+  GRANT SELECT (id, topic_name, source, done_at, discard_reason, payload_hash) ON pubsub_outbox_done TO twinbox_reconcile;
   GRANT SELECT (topic_name, source, event_key) ON produce_reject TO twinbox_reconcile;
   GRANT SELECT (consumer, idempotency_key, last_failed_at) ON transactional_inbox_failure TO twinbox_reconcile;
   GRANT SELECT (id, consumer, key, state, call_state, replay, attempts, last_failed_at, ordering_key) ON inbox_message TO twinbox_reconcile;
-  GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_not_received, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
   -- The command preview needs the following permissions.
   GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
   GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview, produce_try_names TO twinbox_reconcile;

@@ -11,4 +11,5 @@ FROM (SELECT used_by,
 FULL JOIN transactional_inbox_consumer USING (consumer)
 -- Also look in twinbox_retention, which may be the only table that lists a consumer added after the backup.
 FULL JOIN (SELECT DISTINCT consumer FROM twinbox_retention WHERE consumer <> '') AS maintained USING (consumer)
+WHERE consumer NOT IN (SELECT name FROM twinbox_part WHERE part = 'consume' AND is_retired)
 ORDER BY consumer

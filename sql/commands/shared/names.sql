@@ -10,6 +10,7 @@ pair (topic, consumer) AS (
   UNION SELECT topic_name, consumer FROM twinbox_retention
   UNION SELECT topic, '' FROM emitted
   UNION SELECT topic_name, '' FROM produce_watermark
+  UNION SELECT topic_name, '' FROM produce_schedule
   UNION SELECT DISTINCT topic_name, '' FROM pubsub_outbox_scheduled
   UNION SELECT '', consumer FROM transactional_inbox_consumer
   UNION SELECT DISTINCT '', consumer FROM transactional_inbox_dead_letter

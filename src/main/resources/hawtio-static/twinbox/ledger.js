@@ -17,6 +17,9 @@ const TITLES = {
   'not compared yet': 'has not been compared yet',
 };
 
+/** @type {Record<string, string>} */
+const EVENT_TITLES = { balanced: 'has rows that wait for its next run', accepted: 'has a fault that was accepted', overdue: 'has not been confirmed for two nights' };
+
 /** @param {string} time a timestamp in PostgreSQL's text format */
 const minute = (time) => time.slice(0, 16).replace(' 00:00', '');
 
@@ -84,28 +87,35 @@ function difference(pair) {
     amounts('Total', totals, [...totals, ...examples]),
     amounts(pair.differing > SHOWN ? 'First groups that differ' : 'Groups that differ', examples, [...totals, ...examples]),
     h('p', { className: 'twinbox-subtle' },
-      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists all differences. To clear this warning, correct them and run reconcile again for this whole time range, or ',
+      h('code', null, 'reconcile FOLDER --csv=FILE'), ' lists the differences that are safe to correct by hand. Correct no others: a missing event may still be applied, and would then count twice. To clear this warning, run reconcile again for this whole time range, or ',
       link('operations', { run: 'reconcile-accept' }, 'accept them'), '.'));
 }
 
 /** @param {Row} pair */
 function whyNone({ state, later_at: at, later_result: result, later_reason: reason, unconfirmed_since: nightly }) {
   if (at) return h(React.Fragment, null, 'The last run, ', ago(at), `, had no final result (${result}).`, reason && errorText(reason));
-  if (state === 'overdue') return 'Check that the CronJob reconcile is deployed and not suspended, and read its log.';
+  if (state === 'overdue') return 'No nightly run has confirmed this for two nights.';
   return state === 'not compared yet' && (nightly ? 'The first nightly run is still to come.' : 'Run the command reconcile to compare its amounts.');
+}
+
+/** @type {(pair: Row, fact?: Row) => string} */
+function title({ name, state }, fact) {
+  if (!name && state === 'failed' && fact?.health === 'needs repair') return 'has events that need repair';
+  return (!name && EVENT_TITLES[state]) || (TITLES[state] ?? 'has no final result');
 }
 
 /** @param {{facts: Row[]}} props `facts` are the rows of the overview query whose step is `reconcile` */
 export function Ledgers({ facts }) {
-  // A row without a name is a consumer without totals queries. Show it only if its reconcile run is overdue or had no result.
-  return loaded(useRows('reconcile-status'), ({ rows }) => rows.filter((pair) => pair.name || pair.later_at || pair.state === 'overdue').map((pair) => {
+  // A row without a name is about a folder's events. Show it only if there is something to say.
+  return loaded(useRows('reconcile-status'), ({ rows }) => rows.filter((pair) => pair.name || !/^(balanced|not compared yet)$/.test(pair.state) || /^\d+ unread/.test(pair.reason)).map((pair) => {
     const name = [pair.consumer, pair.name].filter(Boolean).join('/');
-    const note = whyNone(pair);
-    const actions = h(React.Fragment, null, link('operations', { run: 'reconcile-results' }, 'All results'), stateLabel(pair.state));
-    return h(ui.Card, { key: name, isCompact: true, className: 'twinbox-card', 'data-health': facts.find((fact) => fact.name === name)?.health ?? 'ok' },
+    const fact = facts.find((one) => one.name === name);
+    const note = (!pair.name && (fact?.error ?? fact?.detail)) || whyNone(pair);
+    const actions = h(React.Fragment, null, link('operations', { run: 'reconcile-results' }, 'All results'), stateLabel(pair.name ? pair.state : fact?.health ?? 'ok'));
+    return h(ui.Card, { key: name, isCompact: true, className: 'twinbox-card', 'data-health': fact?.health ?? 'ok' },
       h(ui.CardHeader, { actions: { actions, hasNoOffset: true } },
-        h(ui.CardTitle, { component: 'h2' }, `${name} ${TITLES[pair.state] ?? 'has no final result'}`),
-        h('small', null, pair.unconfirmed_since ? 'Compared every night' : 'Compared on demand')),
+        h(ui.CardTitle, { component: 'h2' }, `${name} ${title(pair, fact)}`),
+        h('small', null, pair.unconfirmed_since || !pair.name ? 'Compared every night' : 'Compared on demand')),
       h(ui.CardBody, { className: 'twinbox-stack' }, note && h('p', null, note), pair.name && pair.checked_at && (pair.state === 'different' ? difference : balance)(pair)));
   }));
 }

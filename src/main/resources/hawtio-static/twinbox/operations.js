@@ -28,7 +28,7 @@ export function Operations({ consumers }) {
       h(ui.FormGroup, { label: 'Consumer', fieldId: 'twinbox-chosen-consumer' },
         h(ui.FormSelect, { id: 'twinbox-chosen-consumer', value: consumer, onChange: (_, value) => choose(value) },
           consumers.map((value) => h(ui.FormSelectOption, { key: value, value, label: value }))))),
-    h(OperationForm, { key: `${name} ${consumer} ${ids}`, operation, consumer: operation.forConsumer ? consumer : '', initial: { ids } }));
+    h(OperationForm, { key: `${name} ${consumer} ${ids}`, operation, consumer: operation.forConsumer ? consumer : '', initial: { ids, name: query.get('name') ?? '' } }));
 }
 
 export function Audit() {

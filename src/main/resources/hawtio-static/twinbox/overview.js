@@ -1,4 +1,5 @@
 // The Overview view, which shows the health and backlog of each step from the source to the consumers.
+import { Advice } from './advice.js';
 import { Console, useRows } from './api.js';
 import { Chart } from './chart.js';
 import { ChangedRows, Ledgers } from './ledger.js';
@@ -19,7 +20,7 @@ const TROUBLE = {
   'last run failed': 'last run failed',
   'next run': 'a scheduled run is overdue',
   different: 'different from its source',
-  overdue: 'not balanced for two nights',
+  overdue: 'not confirmed for two nights',
   failed: 'reconcile failed',
   'nothing compared': 'reconcile found nothing to compare',
 };
@@ -34,6 +35,12 @@ export const worst = (facts) => HEALTH.find((health) => facts.some((fact) => fac
 function words({ step, name, state, count, since, detail }) {
   if (state === 'paused') {
     return { what: `Paused by ${detail}`, when: `${age(since)} ago` };
+  }
+  if (state === 'stopped') {
+    return { what: `Stopped: ${detail}`, when: `${age(since)} ago` };
+  }
+  if (state === 'rejected' && detail) {
+    return { what: state, when: detail };
   }
   if (isOnHold(state)) {
     return { what: 'On hold', when: `for ${age(since)}` };
@@ -51,7 +58,7 @@ function words({ step, name, state, count, since, detail }) {
     return { what: state, when: `the next at ${utc(since)}` };
   }
   if (count === null) {
-    return { what: `consume is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
+    return { what: `${step === 'BigQuery' ? name : 'consume'} is ${state}`, when: since ? `last seen ${age(since)} ago` : 'never seen in this database' };
   }
   return { what: step === 'Pub/Sub' ? `${count >= 1000 ? 'or more ' : ''}not received by ${name}` : state.startsWith('dead ') && count > 1 ? `${state}s` : state, when: `oldest ${age(since)}` };
 }
@@ -85,7 +92,7 @@ function summary(facts) {
   /** @param {Row} fact */
   const place = (fact) => (fact.step === 'inbox' || fact.step === 'reconcile' ? fact.name : fact.step);
   /** @param {Row} fact */
-  const text = ({ state, count }) => TROUBLE[state]
+  const text = ({ state, count, health }) => (state === 'failed' && health === 'needs repair' ? 'events need repair' : TROUBLE[state])
     ?? (state === 'changed' ? `${plural(count, 'changed row')} not emitted` : state.startsWith('dead ') ? plural(count, state) : count ? `${number(count)} ${state}` : state);
   return [...new Set(trouble.map(place))]
     .map((name) => `${name}: ${trouble.filter((fact) => place(fact) === name).map(text).join(', ')}.`).join(' ');
@@ -102,8 +109,12 @@ function headline(facts) {
     return pairs.some((fact) => fact.state === 'different') ? 'The ledger is different from its source' : 'Something needs repair';
   }
   return trouble.every((fact) => fact.step === 'reconcile') ? 'Events are flowing, but the ledger has no final result'
-    : trouble.some((fact) => fact.state === 'paused') ? 'Something is paused' : 'Events are delayed';
+    : trouble.some((fact) => fact.state === 'paused') ? 'Something is paused'
+      : trouble.some((fact) => /^(stopped|not running)$/.test(fact.state)) ? 'Something is not running' : 'Events are delayed';
 }
+
+/** @param {string} topic */
+const label = (topic) => (topic ? `Topic ${topic}` : 'Without a topic');
 
 /**
  * Renders the banner that summarises the health of all topics in the database.
@@ -123,15 +134,14 @@ function verdict(facts, others, served) {
   const all = [...facts, ...(rest ?? []).flatMap((other) => other.facts)];
   const health = worst(all);
   const stuck = (rest ?? []).filter((other) => worst(other.facts) !== 'ok');
-  const where = worst(facts) === health ? '' : ` in ${stuck.filter((other) => worst(other.facts) === health).map((other) => other.topic).join(', ')}`;
+  const where = worst(facts) === health ? '' : ` in ${stuck.filter((other) => worst(other.facts) === health).map((other) => other.topic || 'a consumer without a topic').join(', ')}`;
   return h(ui.Alert, {
     variant: health === 'ok' ? 'success' : health === 'delayed' ? 'warning' : 'danger',
     isInline: true,
     title: `${headline(all)}${where}`,
     actionLinks: facts.some((fact) => /dead|failing/.test(fact.state)) && link('failures', {}, 'Show the failures'),
   }, health !== 'ok' && h(React.Fragment, null, summary(facts), stuck.map(({ topic, facts: its }) => h('p', { key: topic },
-    served.includes(topic) ? link('overview', { topic }, `Topic ${topic}`) : `Topic ${topic}`, ` — ${summary(its)}`,
-    !served.includes(topic) && ' Open the console in the maintain pod of that topic.'))));
+    served.includes(topic) ? link('overview', { topic }, label(topic)) : label(topic), ` — ${summary(its)}`)), h(Advice, { facts: all })));
 }
 
 /** @param {{overview: Answer, others: Answer, topics: string[]}} props */
@@ -143,7 +153,7 @@ export function Overview({ overview, others, topics }) {
     const at = (step) => rows.filter((fact) => fact.step === step);
     /** @param {string} step */
     const names = (step) => [...new Set(at(step).map((fact) => fact.name))];
-    const sources = new Set(at('BigQuery').filter((fact) => fact.state !== 'paused').map((fact) => fact.name));
+    const sources = new Set(at('BigQuery').filter((fact) => !/^(paused|stopped)$/.test(fact.state)).map((fact) => fact.name));
     return h(React.Fragment, null,
       !overview.problem && verdict(rows, others, topics),
       h('div', { className: `twinbox-flow ${names('inbox').length > 1 ? 'twinbox-several' : ''}` },

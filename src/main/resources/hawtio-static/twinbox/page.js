@@ -66,12 +66,12 @@ function Views({ topic, choose }) {
     const { result, problem } = name === topic ? overview : others;
     return result && !problem && worst(name === topic ? facts : result.rows.find((other) => other.topic === name)?.facts ?? []);
   };
-  const buttons = [...new Set([...topics, ...(others.result?.rows ?? []).map((other) => other.topic)])].filter(Boolean).sort().map((name) => {
+  const buttons = [...new Set([...topics, ...(others.result?.rows ?? []).filter((other) => other.facts.length > 0).map((other) => other.topic)])].filter(Boolean).sort().map((name) => {
     const state = health(name);
     const elsewhere = !topics.includes(name);
     return h(ui.ToggleGroupItem, {
       key: name, isSelected: name === topic, isDisabled: elsewhere, onChange: () => choose(name),
-      title: elsewhere ? 'This topic has its own console, in its maintain pod' : undefined,
+      title: elsewhere ? 'This process has no folder of this topic' : undefined,
       text: h(React.Fragment, null, name, ' ', state && stateLabel(state)),
     });
   });

@@ -117,6 +117,7 @@ final class CheckCommand implements Callable<Integer> {
           }
         }
         if (canParse) {
+          ProjectCheck.schedules(folder, folders).forEach(warnings);
           mistakes.addAll(DeployedSchedule.check(folder, fix ? out::println : null));
         }
         if (mistakes.isEmpty() && local != null) {

@@ -1,16 +1,21 @@
 package io.twinbox.command;
 
+import io.twinbox.command.reconcile.Balance;
+import io.twinbox.command.reconcile.ReconcileProperties;
 import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.database.SqlResources;
 import io.twinbox.database.Ticks;
 import io.twinbox.errors.Causes;
-import io.twinbox.errors.SqlState;
-import io.twinbox.errors.UnreachableException;
+import io.twinbox.files.Folders;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Runs the nightly reconcile inside {@code serve}, where there is no CronJob to start it. */
 public final class NightlyReconcile {
@@ -18,6 +23,8 @@ public final class NightlyReconcile {
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.reconcile");
   private static final Schedule NIGHTLY = new Schedule("10 4 * * * Etc/UTC");
   private static final String FAILED = "The nightly reconcile of {} failed: {}";
+  private static final String TIMED_OUT =
+      "The run took longer than twinbox.reconcile.timeout. Make the totals faster, or raise that setting.";
 
   private NightlyReconcile() {}
 
@@ -29,7 +36,7 @@ public final class NightlyReconcile {
     String consumer = TopicSettings.reconciledAs(folderSettings);
     try {
       new Ticks(folderPool, "reconcile", consumer, "", NIGHTLY)
-          .runIfDue(() -> reconcile(folderSettings, consumer));
+          .runIfDue(() -> reconcile(folderSettings, folderPool, consumer));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
@@ -37,10 +44,19 @@ public final class NightlyReconcile {
     }
   }
 
-  private static boolean reconcile(Environment settings, String consumer) throws Exception {
+  /** Throws after an error, so that the run is tried again like that of a query. */
+  private static boolean reconcile(Environment settings, DataSource pool, String consumer)
+      throws Exception {
     Path dir = TopicSettings.folder(settings);
+    Instant deadline = Instant.now().plus(ReconcileProperties.of(settings).timeout());
     try (ReconciledFolder folder = new ReconciledFolder(dir, "twinbox", true, progress -> {})) {
+      folder.deadline = deadline;
       folder.reconcile(settings, null, null, 1, true);
+      for (Balance balance : folder.balances) {
+        if (balance.result() == Balance.Result.FAILED) {
+          throw new IllegalStateException(balance.reason());
+        }
+      }
       if (folder.needsRepair()
           || folder.lacksVerdict()
           || (folder.readNothing && folder.balances.isEmpty())) {
@@ -53,12 +69,24 @@ public final class NightlyReconcile {
         log.info("The nightly reconcile of {} found nothing to repair.", consumer);
       }
     } catch (RuntimeException e) {
-      // Rethrowing makes reconcile run again, and BigQuery bills every run. So rethrow only
-      // temporary errors, such as an outage, and just log the others.
-      if (SqlState.isTransient(e) || e instanceof UnreachableException) {
+      if (Instant.now().isBefore(deadline)) {
         throw e;
       }
-      log.warn(FAILED, consumer, Causes.describe(e));
+      // Do not try again, because the other folders would have to wait as long again.
+      JdbcClient.create(pool)
+          .sql(SqlResources.read("sql/reconcile/timed-out.sql"))
+          .params(
+              Map.of(
+                  "topic",
+                  settings.getProperty("topic.name", ""),
+                  "folder",
+                  consumer,
+                  "reason",
+                  TIMED_OUT))
+          .param("pairs", Folders.totals(dir).toArray(String[]::new))
+          .query()
+          .listOfRows();
+      log.warn(FAILED, consumer, TIMED_OUT);
     }
     return true;
   }

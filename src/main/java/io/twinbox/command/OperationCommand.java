@@ -18,9 +18,11 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
@@ -271,6 +273,14 @@ final class OperationCommand implements Callable<Integer> {
   private void print(Result result, boolean commit, PrintWriter out, PrintWriter err) {
     StateName.of(file).forEach(name -> result.rows().forEach(name::applyTo));
     result.rows().forEach(this::adaptForPeople);
+    Set<String> advice = new LinkedHashSet<>();
+    if (file.isBuiltIn() && file.name().equals("overview")) {
+      for (Map<String, Object> row : result.rows()) {
+        if (row.remove("advice") instanceof String text) {
+          advice.add("%s: %s".formatted(row.get("name"), text));
+        }
+      }
+    }
     List<String> omitted = List.of();
     Object requested = result.rows().isEmpty() ? null : result.rows().get(0).get("requested");
     if (file.isBuiltIn() && requested instanceof Number count) {
@@ -280,6 +290,7 @@ final class OperationCommand implements Callable<Integer> {
       omitted = Table.print(out, result.rows(), result.total() != null);
     }
     result.notes().forEach(err::println);
+    advice.forEach(text -> err.printf("%n%s%n", text));
     if (!omitted.isEmpty()) {
       Lines.wrap(
           err,

@@ -6,7 +6,9 @@ import io.twinbox.command.reconcile.Balance;
 import io.twinbox.command.reconcile.Settlement;
 import io.twinbox.command.reconcile.TotalsFiles;
 import io.twinbox.command.reconcile.TotalsReconciler;
+import io.twinbox.config.Edition;
 import io.twinbox.config.KeyProperties;
+import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
 import io.twinbox.produce.Progress;
@@ -15,9 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +45,12 @@ final class ReconciledFolder implements AutoCloseable {
 
   /** True if events went unchecked, because query.sql or the outbox unexpectedly had no rows. */
   boolean readNothing;
+
+  /** True if a consumer with a custom message key lacks events, which a filter may explain. */
+  boolean mayHaveLostEvents;
+
+  /** When the database should cancel this run, or null if it may take any time. */
+  Instant deadline;
 
   private final String program;
   private final Consumer<String> progress;
@@ -80,10 +91,12 @@ final class ReconciledFolder implements AutoCloseable {
       notes.add("No amounts were compared, because the folder has no totals (docs/reconcile.md).");
     }
     Databases databases = new Databases(settings).forTopic();
-    Instant end = until == null ? Instant.now() : until;
+
     inbox = databases.connectToInbox();
     try (Connection outbox = databases.primary().getConnection()) {
-      settled = Settlement.begin(settings, outbox, inbox, from, end);
+      applyDeadline(outbox, inbox);
+      settled = Settlement.begin(settings, outbox, inbox, from, until);
+      Instant end = until == null ? settled.time("now") : until;
       databases.exposeInboxTo(outbox, settled.time("from"));
       settled.settle(outbox, inbox, databases.hasSeparateInbox());
       TotalsReconciler ledger = new TotalsReconciler(settings, inbox, settled, progress);
@@ -94,11 +107,20 @@ final class ReconciledFolder implements AutoCloseable {
         failure = e;
         error = TotalsReconciler.describe(e);
       }
-      for (TotalsFiles pair : pairs) {
-        balances.add(ledger.compare(pair, until, error, scheduled));
+      if (scheduled
+          && pairs.isEmpty()
+          && settled.is("has_received")
+          && !settled.is("has_outbox")
+          && settled.is("receives_all")) {
+        readNothing = true;
+        notes.add(
+            "If its events come from elsewhere, set twinbox.subscription.receives-all=false.");
       }
-      if (scheduled && pairs.isEmpty()) {
-        recordEvents(ledger, end);
+      EventVerdict events = new EventVerdict(this, settled, inbox);
+      events.record(ledger, until, scheduled, !pairs.isEmpty());
+      for (TotalsFiles pair : pairs) {
+        applyDeadline(inbox);
+        balances.add(ledger.compare(pair, until, error, events.lacksEvents(), scheduled));
       }
       if (failure != null) {
         throw failure;
@@ -109,15 +131,29 @@ final class ReconciledFolder implements AutoCloseable {
     }
   }
 
-  private void recordEvents(TotalsReconciler ledger, Instant end) {
-    readNothing |= settled.is("has_received") && !settled.is("has_outbox");
-    if (needsRepair()) {
-      String faults = "Some events need a repair. Run reconcile in this folder to see which.";
-      ledger.recordEvents(Balance.Result.FAILED, error == null ? faults : error, end);
-    } else {
-      var result = readNothing ? Balance.Result.NOTHING_COMPARED : Balance.Result.BALANCED;
-      ledger.recordEvents(result, String.join(" ", notes), end);
+  /** Limits statements to the time that is left. BigQuery's jobs have a timeout of their own. */
+  private void applyDeadline(Connection... sessions) throws SQLException {
+    if (deadline == null) {
+      return;
     }
+    int millis = (int) Math.max(1, Duration.between(Instant.now(), deadline).toMillis() + 1);
+    for (Connection session : sessions) {
+      // This ends the wait for a server that has vanished.
+      session.setNetworkTimeout(Runnable::run, millis + 60_000);
+      Databases.jdbc(session)
+          .queryForList(
+              "SELECT set_config(name, CAST(least(nullif(CAST(reset_val AS int), 0), :millis) AS text), false) FROM pg_settings WHERE name = 'statement_timeout'",
+              Map.of("millis", millis));
+    }
+  }
+
+  /** Earlier editions could not declare a filter, so for a custom message key they assume one. */
+  static boolean followsOwnKey(Environment settings) {
+    return isConsumer(settings)
+        && hasOwnKey(settings)
+        && Objects.requireNonNullElse(
+            SubscriptionProperties.of(settings).receivesAll(),
+            Edition.includes(settings, Edition.V0_10));
   }
 
   static boolean isConsumer(Environment settings) {
@@ -132,14 +168,27 @@ final class ReconciledFolder implements AutoCloseable {
   private void followEvents(
       Environment settings, Connection outbox, Instant until, int limit, TotalsReconciler ledger)
       throws InterruptedException {
-    if (isConsumer(settings) && !settled.is("has_outbox") && mayLackOutbox) {
+    boolean followsOwnKey = followsOwnKey(settings) && !settled.is("is_separate");
+    settled.facts().addValue("follows_own_key", followsOwnKey);
+    if (isConsumer(settings)
+        && !settled.is("has_outbox")
+        && !settled.is("has_schedule")
+        && mayLackOutbox) {
       notes.add(
           "No events were followed, because the outbox of this database has no events of this topic.");
       openSince = Instant.MAX;
       return;
     } else if (isConsumer(settings) && hasOwnKey(settings)) {
       notes.add(
-          "Events were followed only as far as Pub/Sub, because the consumer has a custom message key.");
+          followsOwnKey
+              ? "The consumer has a custom message key, so events that have reached it are listed as published, and so are those whose payload was deleted."
+              : "Events were followed only as far as Pub/Sub, because the consumer has a custom message key.");
+      mayHaveLostEvents = !followsOwnKey && settled.is("receives_all") && settled.count("lost") > 0;
+      if (mayHaveLostEvents) {
+        notes.add(
+            "It has not received %d of the recent events. If its subscription has no filter, they are lost: set twinbox.subscription.receives-all=true, and run reconcile again."
+                .formatted(settled.count("lost")));
+      }
       settled.facts().addValue("consumer", "");
     }
     Reconciliation reconciliation = new Reconciliation(outbox, inbox);

@@ -1,9 +1,12 @@
 package io.twinbox.config;
 
 import io.twinbox.errors.StartupException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.Locale;
@@ -111,6 +114,23 @@ public final class Schedule {
 
   public ZoneId zone() {
     return zone;
+  }
+
+  /** Returns whether there are days without a run. */
+  public boolean isRare() {
+    return isOnDemand()
+        || Stream.iterate(CHECKED_FROM, day -> day.plus(Duration.ofDays(1)))
+            .limit(366)
+            .anyMatch(day -> Duration.between(day, next(day)).toHours() > 25);
+  }
+
+  /** Returns whether a month's only run comes less than this long after the month begins in UTC. */
+  public boolean isMonthlyWithin(Duration time) {
+    Instant run = next(CHECKED_FROM);
+    LocalDate day = LocalDate.ofInstant(run, zone);
+    return day.getDayOfMonth() == 1
+        && Duration.between(run, next(run)).toDays() >= 27
+        && run.isBefore(day.atStartOfDay(ZoneOffset.UTC).toInstant().plus(time));
   }
 
   /** Returns the next run time. An hour that daylight saving repeats is scheduled only once. */

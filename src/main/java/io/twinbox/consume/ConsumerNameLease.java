@@ -17,6 +17,7 @@ import org.apache.camel.spi.RoutePolicyFactory;
 import org.apache.camel.support.RoutePolicySupport;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -54,6 +55,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
   private final String consumer;
   private final String subscription;
   private final int retentionDays;
+  private final boolean receivesAll;
   private CamelContext camel;
   private boolean waiting;
 
@@ -64,6 +66,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       StatementCheck statements,
       PubSubHealthIndicator health,
       SubscriptionProperties properties,
+      Environment environment,
       @Value("${twinbox.consumer}") String consumer,
       @Value("projects/${google.cloud.project}/subscriptions/${subscription.name}")
           String subscription) {
@@ -75,6 +78,7 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
     this.consumer = consumer;
     this.subscription = subscription;
     this.retentionDays = properties.days();
+    this.receivesAll = properties.isWatched(environment);
   }
 
   @Override
@@ -103,6 +107,8 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
       return;
     }
     for (String route : ROUTES) {
+      // This tells StoppedRoutes that it was not an operator who stopped the route.
+      camel.getRoute(route).setAutoStartup(ours);
       if (ours && waiting) {
         camel.getRouteController().startRoute(route);
       } else if (!ours && !waiting) {
@@ -124,7 +130,8 @@ class ConsumerNameLease extends RoutePolicySupport implements RoutePolicyFactory
                   call.repeatSeconds(),
                   call.routeVersion(),
                   call.filesVersion(),
-                  retentionDays)
+                  retentionDays,
+                  receivesAll)
               == 1;
       if (ours && call.routeVersion() != null) {
         jdbc.update(recordSuffix, call.keySuffix(), consumer, call.routeVersion());

@@ -141,9 +141,9 @@ public class NameCheck {
         NEW_TOPIC.formatted(name.value, known),
         """
         Choose the case that applies (docs/add-a-topic.md#change-a-name):
-        - It is a second topic, with consumers of its own: leave twinbox.produce.from as it is, and run the command below.%s
+        - It is a second topic, with consumers of its own that should get the old rows too: leave twinbox.produce.from as it is, and run the command below.%s
         - It was renamed: set the name back. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead.
-        - It was renamed, and must keep the new name: %s. Wait until the old name has no scheduled or unpublished events. Then run the command below.
+        - It was renamed, and must keep the new name, or its query has moved here from that topic: %s. Wait until the old name has no scheduled or unpublished events. Then run the command below.
         %s"""
             .formatted(wait, skipOldRows(jdbc, topics), accept(name)));
   }

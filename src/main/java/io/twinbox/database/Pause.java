@@ -5,7 +5,9 @@ import io.twinbox.errors.LogAndRetry;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,11 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
   private volatile Row pause;
   private volatile long readAt;
   private volatile String confirmed;
+  private final Set<String> stoppedRoutes = ConcurrentHashMap.newKeySet();
+
+  /** Who last stopped or started a route through JMX, or null if nobody has. */
+  private volatile String routesChangedBy;
+
   private int working;
   private boolean isStopping;
 
@@ -104,6 +111,12 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
       hold.refresh(
           id, beat -> jdbc.sql(REPORT).params(id, part, name, PROCESS, finished, beat).update());
       confirmed = finished;
+      if (routesChangedBy != null) {
+        jdbc.sql("SELECT twinbox_report_routes(?, ?, ?)")
+            .params(id, stoppedRoutes.toArray(String[]::new), routesChangedBy)
+            .query()
+            .listOfRows();
+      }
       Row next = jdbc.sql(READ).params(part, name).query(Row.class).optional().orElse(null);
       boolean hasChanged = !Objects.equals(next, pause);
       synchronized (this) {
@@ -114,6 +127,15 @@ public final class Pause implements PollingConsumerPollStrategy, AutoCloseable {
       if (hasChanged) {
         log.info("{}", next == null ? "%s of %s is resumed".formatted(part, name) : describe(next));
       }
+    }
+  }
+
+  /** Notes that somebody has stopped or started a route. The next heartbeat reports that. */
+  public void noteRoute(String route, boolean isStopped, String who) {
+    if (isStopped ? stoppedRoutes.add(route) : stoppedRoutes.remove(route)) {
+      routesChangedBy = who;
+      log.warn(
+          "The route {} of {} was {} by {}.", route, name, isStopped ? "stopped" : "started", who);
     }
   }
 

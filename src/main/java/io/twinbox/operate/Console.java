@@ -3,18 +3,14 @@ package io.twinbox.operate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.twinbox.config.TopicSettings;
-import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jmx.export.annotation.ManagedOperation;
 import org.springframework.jmx.export.annotation.ManagedResource;
 
@@ -23,9 +19,6 @@ import org.springframework.jmx.export.annotation.ManagedResource;
 public class Console {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  private static final String OTHER_TOPICS =
-      SqlResources.read("sql/commands/shared/other-topics.sql");
 
   /** Matches SQL that applies to a single consumer, and not to all consumers of the topic. */
   private static final Pattern FOR_CONSUMER =
@@ -104,17 +97,9 @@ public class Console {
   @ManagedOperation(description = "Returns the overview of each other topic in the database")
   public String otherTopics() throws JsonProcessingException {
     try {
-      List<Map<String, Object>> rows = new ArrayList<>();
-      for (String topic :
-          new NamedParameterJdbcTemplate(dataSource)
-              .queryForList(OTHER_TOPICS, SqlOperations.settings(environment), String.class)) {
-        Environment its =
-            TopicSettings.with(environment, Map.of("topic.name", topic, "twinbox.consumer", ""));
-        SqlOperations.Result overview =
-            new SqlOperations(dataSource, its)
-                .run(SqlFile.named("overview", files), Map.of(), JmxOperations.login(), false);
-        rows.add(Map.of("topic", topic, "facts", overview.rows()));
-      }
+      List<String> own = List.of(environment.getProperty("topic.name", ""));
+      List<Overview> rows =
+          Overview.except(own, SqlFile.named("overview", files), dataSource, environment);
       return JSON.writeValueAsString(Map.of("rows", rows));
     } catch (RuntimeException e) {
       return error(e);

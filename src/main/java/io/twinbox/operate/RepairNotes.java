@@ -61,6 +61,9 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
 
   private static RepairNotes nothingMatches(
       NamedParameterJdbcTemplate jdbc, MapSqlParameterSource parameters, String repair) {
+    if (repair.equals("retire")) {
+      return note("Nothing has changed.", false);
+    }
     if (repair.equals("resume")) {
       return note("There is no such pause. The operation pauses lists the current pauses.", false);
     }

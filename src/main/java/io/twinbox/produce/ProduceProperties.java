@@ -1,6 +1,7 @@
 package io.twinbox.produce;
 
 import jakarta.validation.constraints.AssertTrue;
+import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Positive;
@@ -22,6 +23,7 @@ record ProduceProperties(
     @NotNull
         @Pattern(regexp = "\\d+(s|m|h|d)", message = "must be a duration with a unit, such as 1h")
         String lookback,
+    @NotBlank @Pattern(regexp = OPTIONAL_DURATION, message = POSITIVE_DURATION) String maxWait,
     @Pattern(regexp = OPTIONAL_DURATION + "|schedule", message = POSITIVE_DURATION) String interval,
     @Positive long maxBytesBilled,
     @Positive long maxBytesBilledPerDay,

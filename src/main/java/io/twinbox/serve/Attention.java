@@ -2,8 +2,8 @@ package io.twinbox.serve;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Comparators;
+import io.twinbox.operate.Overview;
 import io.twinbox.operate.SqlFile;
-import io.twinbox.operate.SqlOperations;
 import io.twinbox.operate.StateName;
 import io.twinbox.pubsub.PubSubHealthIndicator;
 import java.time.Duration;
@@ -13,10 +13,12 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -40,9 +42,9 @@ final class Attention implements HealthIndicator {
    *     subject, so a change of {@code state} does not restart the clock
    * @param since when the problem began, or null if that is unknown
    */
-  record Problem(String subject, String state, boolean needsRepair, Instant since) {}
+  record Problem(String subject, String state, boolean needsRepair, Instant since, String advice) {}
 
-  private record Sample(Instant at, Map<String, String> reasons) {}
+  private record Sample(Instant at, Map<String, String> reasons, Map<String, String> advice) {}
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.attention");
   private static final Duration MAX_DELAY = Duration.ofMinutes(30);
@@ -60,60 +62,80 @@ final class Attention implements HealthIndicator {
 
   private final InstantSource clock;
   private final Map<String, Instant> delayedSince = new HashMap<>();
-  private volatile Sample last = new Sample(Instant.EPOCH, Map.of());
+  private volatile Sample last = new Sample(Instant.EPOCH, Map.of(), Map.of());
 
   Attention(InstantSource clock) {
     this.clock = clock;
   }
 
-  static List<Problem> problemsOf(Folder folder, ConfigurableApplicationContext context) {
-    Environment settings = context.getEnvironment();
-    SqlFile overview = SqlFile.named("overview", SqlFile.readAll("operation", settings));
+  /** Returns the problems of the folders, and of every other topic in their database. */
+  static List<Problem> problemsOf(Map<Folder, ConfigurableApplicationContext> folders) {
     List<Problem> problems = new ArrayList<>();
-    for (Map<String, Object> row :
-        new SqlOperations(context.getBean(DataSource.class), settings)
-            .run(overview, Map.of(), "twinbox", false)
-            .rows()) {
-      StateName.of(overview).forEach(name -> name.applyTo(row));
-      String state = String.valueOf(row.get("state"));
-      // It is not a problem yet if `reconcile` had nothing to compare. If that lasts for two
-      // nights, it is reported as "overdue".
-      if (!"ok".equals(row.get("health")) && !state.equals("nothing compared")) {
-        // Ignore the column "since" for the jobs `produce` and `reconcile`, unless they are paused.
-        // It holds the time of their last run, and not when the problem began.
-        boolean hasStart =
-            state.equals("paused")
-                || String.valueOf(row.get("step")).matches("outbox|Pub/Sub|inbox");
-        problems.add(
-            new Problem(
-                row.get("step") + " " + row.get("name"),
-                state,
-                "needs repair".equals(row.get("health")),
-                hasStart && row.get("since") instanceof String since
-                    ? POSTGRES_TIME.parse(since, Instant::from)
-                    : null));
-      }
-    }
-    for (PubSubHealthIndicator pubSub : context.getBeanProvider(PubSubHealthIndicator.class)) {
-      if (!pubSub.health().getStatus().equals(Status.UP)) {
-        problems.add(new Problem("Pub/Sub " + folder.name(), "unavailable", false, null));
-      }
-    }
+    Set<List<Object>> seen = new HashSet<>();
+    folders.forEach(
+        (folder, context) -> {
+          Environment settings = context.getEnvironment();
+          DataSource database = context.getBean(DataSource.class);
+          SqlFile file = SqlFile.named("overview", SqlFile.readAll("operation", settings));
+          List<Map<String, Object>> rows = new ArrayList<>();
+          if (seen.isEmpty()) {
+            List<String> topics = folders.keySet().stream().map(Folder::topic).toList();
+            Overview.except(topics, file, database, settings)
+                .forEach(it -> rows.addAll(it.facts()));
+          }
+          // The built-in overview of a topic covers all its folders.
+          if (seen.add(List.of(folder.topic(), file))
+              || !file.isBuiltIn()
+              || folder.topic().isEmpty()) {
+            rows.addAll(Overview.read(file, database, settings));
+          }
+          StateName.of(file).forEach(name -> rows.forEach(name::applyTo));
+          rows.stream().filter(Attention::isProblem).map(Attention::problem).forEach(problems::add);
+          for (PubSubHealthIndicator pubSub :
+              context.getBeanProvider(PubSubHealthIndicator.class)) {
+            if (!pubSub.health().getStatus().equals(Status.UP)) {
+              String advice =
+                  "Fix what the log says about Pub/Sub (docs/runbook.md#twinboxpubsubdown).";
+              problems.add(
+                  new Problem("Pub/Sub " + folder.name(), "unavailable", false, null, advice));
+            }
+          }
+        });
     return problems;
+  }
+
+  /** A project's copy of an older overview still calls "nothing compared" a delay. */
+  private static boolean isProblem(Map<String, Object> row) {
+    return !"ok".equals(row.get("health")) && !"nothing compared".equals(row.get("state"));
+  }
+
+  private static Problem problem(Map<String, Object> row) {
+    String state = String.valueOf(row.get("state"));
+    // A query counts as delayed an hour after its last run, or after its next run was due.
+    Duration grace = Duration.ofHours(state.matches("(last|next) run") ? 1 : 0);
+    return new Problem(
+        row.get("step") + " " + row.get("name"),
+        state,
+        "needs repair".equals(row.get("health")),
+        row.get("since") instanceof String since
+            ? POSTGRES_TIME.parse(since, Instant::from).plus(grace)
+            : null,
+        Objects.toString(row.get("advice"), "Run the command overview."));
   }
 
   void update(List<Problem> problems) {
     Instant now = clock.instant();
     delayedSince.keySet().retainAll(problems.stream().map(Problem::subject).toList());
     Map<String, String> reasons = new TreeMap<>();
+    Map<String, String> advice = new TreeMap<>();
     for (Problem problem : problems) {
       Instant since =
           delayedSince.merge(
               problem.subject, Objects.requireNonNullElse(problem.since, now), Comparators::min);
-      if (problem.needsRepair) {
+      boolean hasLasted = !since.plus(MAX_DELAY).isAfter(now);
+      if (problem.needsRepair || (hasLasted && !reasons.containsKey(problem.subject))) {
         reasons.put(problem.subject, problem.state);
-      } else if (!since.plus(MAX_DELAY).isAfter(now)) {
-        reasons.putIfAbsent(problem.subject, problem.state);
+        advice.put(problem.subject, problem.advice);
       }
     }
     if (reasons.isEmpty() && !last.reasons.isEmpty()) {
@@ -122,8 +144,9 @@ final class Attention implements HealthIndicator {
       log.warn(
           "Twinbox needs attention ({}). Open the console, or run the command overview.",
           Joiner.on("; ").withKeyValueSeparator(": ").join(reasons));
+      advice.forEach((subject, text) -> log.warn("{}: {}", subject, text));
     }
-    last = new Sample(now, reasons);
+    last = new Sample(now, reasons, advice);
   }
 
   @Override
@@ -134,8 +157,11 @@ final class Attention implements HealthIndicator {
           .withDetail("overview", "Twinbox is starting, or cannot read its database")
           .build();
     }
-    return (sample.reasons.isEmpty() ? Health.up() : Health.down())
-        .withDetails(sample.reasons)
-        .build();
+    return sample.reasons.isEmpty()
+        ? Health.up().build()
+        : Health.down()
+            .withDetails(sample.reasons)
+            .withDetail("advice", Joiner.on("\n").withKeyValueSeparator(": ").join(sample.advice))
+            .build();
   }
 }

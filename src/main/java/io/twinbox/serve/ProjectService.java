@@ -86,7 +86,9 @@ public final class ProjectService implements AutoCloseable {
   private Map<String, String> overrides(Folder folder, Environment own, int pool) {
     List<String> sets = new ArrayList<>(routes.get(folder));
     Map<String, String> overrides = new HashMap<>(Twinboxes.readSettings("defaults"));
-    overrides.put(SCHEDULED, String.valueOf(sets.remove(RouteSets.RECONCILE)));
+    if (sets.remove(RouteSets.RECONCILE)) {
+      overrides.put(SCHEDULED, "true");
+    }
     overrides.keySet().removeIf(name -> Edition.isSet(own, name));
     overrides.put("twinbox.routes", String.join(",", sets));
     overrides.put("twinbox.produce.interval", "schedule");
@@ -140,11 +142,7 @@ public final class ProjectService implements AutoCloseable {
   }
 
   synchronized void sample() {
-    List<Attention.Problem> problems = new ArrayList<>();
-    twinboxes
-        .running()
-        .forEach((folder, context) -> problems.addAll(Attention.problemsOf(folder, context)));
-    attention.update(problems);
+    attention.update(Attention.problemsOf(twinboxes.running()));
   }
 
   @Override

@@ -313,7 +313,7 @@ class HistoryCallsTest extends CommandTestBase {
     repair("inbox-history --calls-from=" + Instant.now());
     dispatch();
     jdbc.execute(
-        "INSERT INTO transactional_inbox_consumer VALUES ('ledger', 'orders-ledger', now() - interval '1 hour')");
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription, seen_at, began_at) VALUES ('ledger', 'orders-ledger', now() - interval '1 hour', now() - interval '1 day')");
     List<String> commands =
         List.of(
             "event --ids=" + id,

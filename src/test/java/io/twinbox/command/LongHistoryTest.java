@@ -47,7 +47,11 @@ class LongHistoryTest extends CommandTestBase {
   private void createHistory(int old) {
     jdbc.execute(
         """
-        TRUNCATE pubsub_outbox, pubsub_outbox_done, transactional_inbox;
+        TRUNCATE pubsub_outbox, pubsub_outbox_done, transactional_inbox, transactional_inbox_consumer, reconcile_result;
+        INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES ('ledger', 's', 'epoch');
+        INSERT INTO reconcile_result (topic_name, consumer, name, scheduled, checked_at, since, until, result, groups, differing, totals, examples, bytes_billed, may_be_open)
+        SELECT 'orders', 'other', n %% 3, true, now() - n * interval '1 hour', now(), now(), (ARRAY['balanced', 'different', 'not final'])[1 + n %% 3], 0, 0, '[]', '[]', 0, n = 1
+        FROM generate_series(1, %1$d / 10) AS n;
         ALTER TABLE pubsub_outbox_done DROP CONSTRAINT pubsub_outbox_done_pkey;
         ALTER TABLE transactional_inbox DROP CONSTRAINT transactional_inbox_pkey;
         CREATE TEMPORARY VIEW event AS
@@ -62,7 +66,8 @@ class LongHistoryTest extends CommandTestBase {
         ALTER TABLE transactional_inbox ADD PRIMARY KEY (consumer, idempotency_key)
         """
             .formatted(old));
-    jdbc.execute("VACUUM ANALYZE pubsub_outbox, pubsub_outbox_done, transactional_inbox");
+    jdbc.execute(
+        "VACUUM ANALYZE pubsub_outbox, pubsub_outbox_done, transactional_inbox, reconcile_result");
   }
 
   private Map<String, Long> pagesWith(int old) throws SQLException {
@@ -83,6 +88,15 @@ class LongHistoryTest extends CommandTestBase {
                                       .addValue("limit", 100)))
                       .hasSize(1)));
     }
+    for (String look :
+        List.of("operations/overview", "operations/reconcile-status", "commands/shared/topics")) {
+      String sql = SqlResources.read("sql/" + look + ".sql");
+      pages.put(
+          look,
+          pages(
+              session ->
+                  Databases.jdbc(session).queryForList(sql, SqlOperations.settings(environment))));
+    }
     pages.put(
         "reconcile",
         pages(
@@ -92,6 +106,7 @@ class LongHistoryTest extends CommandTestBase {
                   Settlement.begin(
                       environment, session, session, now.minus(Duration.ofDays(1)), now);
               settled.settle(session, session, false);
+              settled.facts().addValue("follows_own_key", false);
               assertThat(
                       new Reconciliation(session, session).run(settled.facts(), now, 10, "twinbox"))
                   .extracting(state -> state.events() + " " + state.state())

@@ -88,7 +88,14 @@ class PauseTest extends CommandTestBase {
   void thePauseCommandWarnsThatProcessesOfOldVersionsIgnoreThePause() throws IOException {
     jdbc.execute("INSERT INTO transactional_inbox_consumer VALUES ('ledger', 's')");
     jdbc.update(
-        SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null, 7);
+        SqlResources.read("sql/consume/claim-consumer.sql"),
+        "ledger",
+        "s",
+        null,
+        null,
+        null,
+        7,
+        true);
 
     assertThat(pauseWithoutWaiting()).isEqualTo(4);
     assertThat(err.toString()).contains("still running: a process of 0.5.0 or earlier");

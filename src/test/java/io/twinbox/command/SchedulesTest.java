@@ -153,7 +153,8 @@ class SchedulesTest extends TotalsTestBase {
     NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
 
     assertThat(rows("overview", "name", "health", "error"))
-        .anyMatch(row -> row.startsWith("orders/orders-source delayed Some events need a repair"));
+        .anyMatch(
+            row -> row.startsWith("orders/orders-source needs repair Some events need a repair"));
   }
 
   /** Runs the command {@code produce} without letting it exit this JVM. Returns the exit code. */

@@ -144,7 +144,14 @@ class SettledTotalsTest extends TotalsTestBase {
     jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
 
     jdbc.update(
-        SqlResources.read("sql/consume/claim-consumer.sql"), "ledger", "s", null, null, null, 7);
+        SqlResources.read("sql/consume/claim-consumer.sql"),
+        "ledger",
+        "s",
+        null,
+        null,
+        null,
+        7,
+        true);
 
     assertResult("not final", ago(240));
   }

@@ -246,7 +246,8 @@ class StuckEventsTest extends CommandTestBase {
         """
         UPDATE pubsub_outbox_queue SET due_at = 'infinity', attempts = 20, last_error = 'too large' WHERE seq = 312;
         UPDATE pubsub_outbox_done SET done_at = now() - interval '5 minutes';
-        INSERT INTO transactional_inbox_consumer VALUES ('ledger', 'a', now()), ('mail', 'b', now() - interval '1 hour')
+        INSERT INTO transactional_inbox_consumer VALUES ('ledger', 'a', now()), ('mail', 'b', now() - interval '1 hour');
+        UPDATE transactional_inbox_consumer SET began_at = now() - interval '1 day'
         """);
     repair("inbox-discard --ids=1");
 

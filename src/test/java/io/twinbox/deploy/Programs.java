@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Programs that some tests need. */
-final class Programs {
+public final class Programs {
 
   private Programs() {}
 
-  static boolean isInstalled(String name) {
+  public static boolean isInstalled(String name) {
     return find(name).isPresent();
   }
 

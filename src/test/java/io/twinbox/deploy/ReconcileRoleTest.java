@@ -104,8 +104,10 @@ class ReconcileRoleTest {
       }
     }
 
-    assertThat(admin.queryForList("SELECT result, scheduled FROM reconcile_result"))
-        .containsExactly(Map.of("result", "different", "scheduled", true));
+    assertThat(admin.queryForList("SELECT result, scheduled FROM reconcile_result ORDER BY name"))
+        .containsExactly(
+            Map.of("result", "failed", "scheduled", true),
+            Map.of("result", "different", "scheduled", true));
   }
 
   @Test
@@ -140,6 +142,7 @@ class ReconcileRoleTest {
             "produce_try_names",
             "reconcile_unapplied",
             "reconcile_arrival",
+            "reconcile_not_received",
             "reconcile_is_quiet",
             "inbox_spell");
   }

@@ -67,6 +67,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
 
         balanceTheLedger();
         pauseAndResume();
+        retireARemovedConsumer();
         noticeAnotherTopic();
 
         press("Audit trail");
@@ -200,6 +201,17 @@ class ConsoleInBrowserTest extends TwinboxTest {
     find(By.cssSelector("[aria-label='Resume ledger']")).sendKeys(Keys.ENTER);
     commit("1 resumed");
     assertThat(count("twinbox_pause")).isZero();
+  }
+
+  private void retireARemovedConsumer() {
+    jdbc.execute("INSERT INTO twinbox_name VALUES ('topic.name', 'reports', 'removed')");
+    see("reports: not running", "If you have removed it on purpose");
+    press("twinbox retire --name=reports");
+    press("Dry run");
+    see("it may miss events");
+    find(By.id("twinbox-reason")).sendKeys("INC-7", Keys.ENTER);
+    see("Committed: 1 retired");
+    press("Overview");
   }
 
   private void noticeAnotherTopic() {

@@ -23,6 +23,7 @@ class ProducePropertiesTest {
               "twinbox.produce.until=2026-02-01T00:00:00Z",
               "twinbox.produce.step=1d",
               "twinbox.produce.lookback=1h",
+              "twinbox.produce.max-wait=35d",
               "twinbox.produce.interval=",
               "twinbox.produce.max-bytes-billed=1",
               "twinbox.produce.max-bytes-billed-per-day=1");

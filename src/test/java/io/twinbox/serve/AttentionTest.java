@@ -21,7 +21,7 @@ class AttentionTest {
   }
 
   private static Problem delayed(String state) {
-    return new Problem("inbox mail", state, false, null);
+    return new Problem("inbox mail", state, false, null, "Wait.");
   }
 
   @Test

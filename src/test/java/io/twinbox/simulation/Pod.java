@@ -64,7 +64,7 @@ final class Pod implements AutoCloseable {
   /** Whether the simulation has to make this pod write a new heartbeat. */
   boolean heartbeatIsDue;
 
-  private final ConfigurableApplicationContext beans;
+  final ConfigurableApplicationContext beans;
   private final CamelContext camel;
   private final ManualWorkers workers;
   private boolean running;
@@ -205,6 +205,10 @@ final class Pod implements AutoCloseable {
   /** Tries to apply a stored message, and returns whether any was due. */
   boolean attemptStored() {
     return work("consume", () -> workers.attemptStored(() -> poll("replay")));
+  }
+
+  void maintain() {
+    poll("retention");
   }
 
   void wake() {

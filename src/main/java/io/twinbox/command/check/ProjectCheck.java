@@ -2,12 +2,14 @@ package io.twinbox.command.check;
 
 import io.twinbox.config.Edition;
 import io.twinbox.config.PropertiesFileCheck;
+import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +81,41 @@ public final class ProjectCheck {
       }
     }
     return findings;
+  }
+
+  /** Finds a schedule with which rows can stay unbilled, or amounts unproven, for a long time. */
+  public static List<Finding> schedules(Path dir, List<Path> folders) {
+    if (!Folders.hasQuery(dir)) {
+      return List.of();
+    }
+    String text = setting(dir, Schedule.SETTING);
+    Schedule schedule = new Schedule(text);
+    List<Finding> findings = new ArrayList<>();
+    if (schedule.isMonthlyWithin(Duration.ofHours(4))) {
+      findings.add(
+          finding(
+              dir,
+              Schedule.SETTING,
+              "This query runs in the first hours of a month. Rows that are not ready by then wait for the next run, possibly without an alarm",
+              "Run it on the second day, or every day (docs/query.md#closed-periods)."));
+    }
+    String topic = setting(dir, "topic.name");
+    List<Path> ofTopic =
+        schedule.isRare()
+            ? folders.stream().filter(it -> setting(it, "topic.name").equals(topic)).toList()
+            : List.of();
+    if (ofTopic.stream().anyMatch(it -> !Folders.totals(it).isEmpty())
+        && ofTopic.stream()
+            .filter(it -> !it.equals(dir) && Folders.hasQuery(it))
+            .anyMatch(it -> schedule.isOnDemand() || !setting(it, Schedule.SETTING).equals(text))) {
+      findings.add(
+          finding(
+              dir,
+              Schedule.SETTING,
+              "This query does not run every day, and its topic has another query. Totals that include the rows of both cannot balance between its runs, which raises an alarm",
+              "Run it every day, or give it a topic of its own. If it has run already, that is a rename (docs/reconcile.md#a-frequent-and-a-rare-query)."));
+    }
+    return findings.stream().map(Finding::asNoteInEveryEdition).toList();
   }
 
   public static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {

@@ -2,6 +2,7 @@ package io.twinbox.command.cli;
 
 import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
+import io.twinbox.operate.Advice;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -77,9 +78,6 @@ public final class Shell {
   }
 
   public static String quote(Object word) {
-    String text = word.toString();
-    return text.matches("(--[\\w-]+=)?[\\w./:@+-]+")
-        ? text
-        : "'" + text.replace("'", "'\\''") + "'";
+    return Advice.quote(word.toString());
   }
 }

@@ -43,6 +43,9 @@ public final class Comparison {
 
   boolean hasNaN;
 
+  /** Identifies the groups that differ, and by how much they do. */
+  String hash;
+
   Comparison(NamedParameterJdbcTemplate jdbc, TotalsFiles pair, Columns columns) {
     this.jdbc = jdbc;
     this.pair = pair;
@@ -69,6 +72,7 @@ public final class Comparison {
               differing = row.getLong("differing");
               unsettled = row.getLong("unsettled");
               hasNaN = row.getBoolean("has_nan");
+              hash = row.getString("hash");
             });
   }
 

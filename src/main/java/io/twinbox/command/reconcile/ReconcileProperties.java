@@ -1,18 +1,28 @@
 package io.twinbox.command.reconcile;
 
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.IsoFields;
+import org.hibernate.validator.constraints.time.DurationMax;
+import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
+import org.springframework.validation.annotation.Validated;
 
 /** Settings of the command reconcile, which {@code application.properties} documents. */
+@Validated
 @ConfigurationProperties("twinbox.reconcile")
-public record ReconcileProperties(@DefaultValue("month") Period period) {
+public record ReconcileProperties(
+    @DefaultValue("month") Period period,
+    @DefaultValue("4h")
+        @DurationMin(seconds = 1, message = "must be at least a second, with a unit, such as 4h")
+        @DurationMax(days = 1)
+        Duration timeout) {
 
   enum Period {
     DAY,

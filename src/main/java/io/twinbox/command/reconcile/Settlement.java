@@ -4,11 +4,17 @@ import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
+import io.twinbox.files.SqlText;
+import io.twinbox.files.TopicFile;
 import io.twinbox.operate.SqlOperations;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Instant;
+import java.util.Map;
+import java.util.regex.Pattern;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 
@@ -18,12 +24,35 @@ import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
  */
 public record Settlement(MapSqlParameterSource facts) {
 
-  /** Determines the time range to reconcile. {@code from} is the value of --from, or null. */
+  /** Matches the recipe for a small table, whose watermark says nothing about a row's age. */
+  private static final Pattern NO_ROW_TIMES =
+      Pattern.compile("(?i)@since\\s+(AS\\s+)?`?watermark\\b");
+
+  /** Matches the recipe for a DATE column, whose rows arrive up to a day after their watermark. */
+  private static final Pattern DAYS = Pattern.compile("(?i)\\bDATE\\s*\\(\\s*@since");
+
+  /** Determines the time range to reconcile. {@code from} and {@code until} are null by default. */
   public static Settlement begin(
       Environment settings, Connection outbox, Connection inbox, Instant from, Instant until) {
-    Instant period = ReconcileProperties.of(settings).startOfPreviousPeriod(until.minusNanos(1));
+    Timestamp now =
+        TotalsReconciler.jdbc(outbox).queryForObject("SELECT now()", Map.of(), Timestamp.class);
+    Instant end = until == null ? now.toInstant() : until;
+    Instant period = ReconcileProperties.of(settings).startOfPreviousPeriod(end.minusNanos(1));
+    Path file = TopicSettings.folder(settings).resolve("query.sql");
+    String query =
+        Files.exists(file)
+            ? new SqlText(TopicFile.read(file), SqlText.Dialect.BIGQUERY).uncommented()
+            : "";
     return new Settlement(
             SqlOperations.settings(settings)
+                .addValue("now", now)
+                .addValue("folder", TopicSettings.reconciledAs(settings))
+                .addValue("has_row_times", !NO_ROW_TIMES.matcher(query).find())
+                .addValue("reads_days", DAYS.matcher(query).find())
+                .addValue("max_wait", settings.getProperty("twinbox.produce.max-wait"))
+                .addValue(
+                    "receives_all",
+                    !Boolean.FALSE.equals(SubscriptionProperties.of(settings).receivesAll()))
                 .addValue("has_query", Folders.hasQuery(TopicSettings.folder(settings)))
                 .addValue(
                     "pairs", Folders.totals(TopicSettings.folder(settings)).toArray(String[]::new))
@@ -33,7 +62,8 @@ public record Settlement(MapSqlParameterSource facts) {
                 .addValue("chosen_from", from, Types.OTHER))
         .read(inbox, "consumer")
         .read(outbox, "start")
-        .read(inbox, "span");
+        .read(inbox, "span")
+        .read(outbox, "due");
   }
 
   /**
@@ -64,6 +94,6 @@ public record Settlement(MapSqlParameterSource facts) {
   }
 
   public Instant time(String fact) {
-    return ((Timestamp) facts.getValue(fact)).toInstant();
+    return facts.getValue(fact) instanceof Timestamp time ? time.toInstant() : null;
   }
 }

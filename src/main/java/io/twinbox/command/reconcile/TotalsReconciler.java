@@ -29,6 +29,8 @@ public final class TotalsReconciler {
   private static final String QUERY_LIMIT = "twinbox.produce.max-bytes-billed";
   private static final String DAILY_LIMIT = "twinbox.produce.max-bytes-billed-per-day";
   private static final int RECORDED_DIFFERENCES = 10;
+  private static final String HELD_BACK =
+      "The query with the source %s runs more rarely than another query of this topic, so its unread rows can hide wrong amounts. Run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
 
   private final Environment settings;
   private final NamedParameterJdbcTemplate jdbc;
@@ -89,36 +91,87 @@ public final class TotalsReconciler {
    *
    * @param end the end of the time range, or null to compare as far as events have been processed
    * @param followError why the earlier check of the individual events failed, or null
+   * @param lacksEvents whether that check has found events that are lost or were never emitted
    */
-  public Balance compare(TotalsFiles pair, Instant end, String followError, boolean scheduled)
+  public Balance compare(
+      TotalsFiles pair, Instant end, String followError, boolean lacksEvents, boolean scheduled)
       throws InterruptedException {
     Instant settledAt = settled.time(pair.isInPostgres() ? "settled_in_postgres" : "settled");
     boolean endsWhereSettled = end == null && settledAt.isAfter(since);
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Instant now = settled.time("now").truncatedTo(ChronoUnit.SECONDS);
     until = endsWhereSettled ? settledAt : Objects.requireNonNullElse(end, now);
+    Instant ahead = settled.time("ahead");
+    boolean isOnTime = end == null && !settled.is("is_behind");
+    boolean isHeldBack =
+        isOnTime
+            && settled.facts().getValue("rare_query") != null
+            && ahead.isAfter(since)
+            && ahead.isAfter(settledAt);
     Balance balance;
     try {
-      balance = compare(pair, settledAt, endsWhereSettled && settled.is("is_behind"));
+      balance =
+          isHeldBack
+              ? comparePastRareQuery(pair, settledAt, ahead)
+              : compare(pair, settledAt, endsWhereSettled && settled.is("is_behind"));
       if (followError != null && balance.result() == Result.BALANCED) {
         throw new IllegalStateException(
             "The amounts are equal, but the events could not be followed: " + followError);
+      } else if (lacksEvents && balance.result() == Result.BALANCED) {
+        String reason =
+            "The amounts are equal, but events are lost or were never emitted. Repair them first.";
+        balance = balance(pair, Result.NOT_FINAL, reason, balance.comparison());
       }
     } catch (RuntimeException e) {
       Comparison nothing = new Comparison(jdbc, pair, Columns.of(List.of()));
       balance = balance(pair, Result.FAILED, describe(e), nothing);
     }
-    record(balance, scheduled);
+    record(
+        balance,
+        scheduled,
+        switch (balance.result()) {
+          case DIFFERENT -> Map.of("findings", List.of(since + " " + balance.comparison().hash));
+          case NOTHING_COMPARED -> nothingCompared(settled.is("has_applied"));
+          // No row of the time range has been due yet.
+          case NOT_FINAL -> Map.of("is_excused", isOnTime && !endsWhereSettled && !isHeldBack);
+          default -> Map.of();
+        });
     return balance;
   }
 
-  /** Records the result of a nightly {@code reconcile} that checked events, but no amounts. */
-  public void recordEvents(Result result, String reason, Instant end) {
+  /** Returns the columns that say whether a run that compared nothing needs an operator. */
+  public static Map<String, Object> nothingCompared(boolean hadEvents) {
+    return hadEvents ? Map.of("findings", List.of("nothing compared")) : Map.of("is_excused", true);
+  }
+
+  /**
+   * Equal totals up to a rare query's last run say nothing about what other queries have billed
+   * since. So they count only if they are also equal up to {@code ahead}.
+   */
+  private Balance comparePastRareQuery(TotalsFiles pair, Instant settledAt, Instant ahead)
+      throws InterruptedException {
+    if (settledAt.isAfter(since)) {
+      Balance early = compare(pair, settledAt, false);
+      if (early.comparison().differing() > 0) {
+        return early;
+      }
+    }
+    until = ahead;
+    Balance whole = compare(pair, ahead, false);
+    String reason = HELD_BACK.formatted(settled.facts().getValue("rare_query"));
+    return whole.comparison().differing() + whole.comparison().unsettled == 0
+        ? whole
+        : balance(pair, Result.NOT_FINAL, reason, whole.comparison());
+  }
+
+  /** Records what following the events has shown, as a result with an empty name. */
+  public void recordEvents(
+      Result result, String reason, Instant end, boolean scheduled, Map<String, Object> columns) {
     String name = TopicSettings.reconciledAs(settings);
     Comparison nothing =
         new Comparison(
             jdbc, new TotalsFiles(TopicSettings.folder(settings), "", true), Columns.of(List.of()));
     if (!name.isEmpty()) {
-      record(new Balance(name, "", since, end, result, reason, nothing), true);
+      record(new Balance(name, "", since, end, result, reason, nothing), scheduled, columns);
     }
   }
 
@@ -204,8 +257,10 @@ public final class TotalsReconciler {
     return new Balance(consumer, pair.name(), since, until, result, reason, comparison);
   }
 
-  private void record(Balance balance, boolean scheduled) {
+  private void record(Balance balance, boolean scheduled, Map<String, Object> columns) {
     Map<String, Object> row = new HashMap<>(balance.summary());
+    row.put("is_excused", false);
+    row.putAll(columns);
     row.put("topic_name", settings.getRequiredProperty("topic.name"));
     row.put("consumer", balance.consumer());
     row.put("scheduled", scheduled);

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProjectCheckTest {
 
@@ -45,6 +47,34 @@ class ProjectCheckTest {
                 assertThat(subscription)
                     .startsWith(
                         "orders/copy/topic.properties:2: orders/billing has the subscription"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', ''",
+    "0 6 * * * Europe/Amsterdam, '', ''",
+    "0 6 2 * * UTC, 0 6 2 * * UTC, ''",
+    "0 6 * * MON UTC, '', another query",
+    "on-demand, on-demand, another query",
+    "0 0 1 * * UTC, 0 0 1 * * UTC, first hours",
+    "0 6 1 * * Asia/Tokyo, 0 6 1 * * Asia/Tokyo, first hours"
+  })
+  void aScheduleThatDelaysBillingOrItsProofIsNoted(
+      String schedule, String ofOtherQuery, String note) throws IOException {
+    folder("ledger", "orders", "ledger");
+    Files.writeString(project.resolve("ledger/sum.totals.postgres.sql"), "");
+    for (String query : List.of("own", "other")) {
+      Path dir = Files.createDirectory(project.resolve(query));
+      Files.writeString(dir.resolve("query.sql"), "");
+      Files.writeString(
+          dir.resolve("topic.properties"),
+          "topic.name=orders\ntwinbox.produce.schedule="
+              + (query.equals("own") ? schedule : ofOtherQuery));
+    }
+
+    assertThat(ProjectCheck.schedules(project.resolve("own"), Folders.in(List.of(project))))
+        .hasSize(note.isEmpty() ? 0 : 1)
+        .allMatch(it -> it.staysNote() && it.problem().contains(note));
   }
 
   @Test

@@ -17,7 +17,7 @@ class TargetTest {
             .withProperty("twinbox.consumer", "ledger");
 
     assertThat(SqlFile.readAll("operation", settings))
-        .extracting(file -> Target.of(file.name(), Map.of(), null, settings))
+        .extracting(file -> Target.of(file.name(), Map.of("name", "orders/shop"), null, settings))
         .as("Add the new operation to traits.txt, or it is treated as a user's own")
         .isNotEmpty()
         .noneMatch(target -> target.side() == Target.Side.inbox && target.name().isEmpty());

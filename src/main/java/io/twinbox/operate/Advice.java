@@ -1,0 +1,48 @@
+package io.twinbox.operate;
+
+import io.twinbox.config.SettingNames;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Tells an operator which step ends the trouble in a row of the operation overview. */
+public final class Advice {
+  private static final Properties TEXTS = SettingNames.load("io/twinbox/operate/advice.properties");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+  private Advice() {}
+
+  /** Replaces the columns advice_cause, advice_folder and advice_pair, if the row has them. */
+  static void addTo(Map<String, Object> row, String topic) {
+    if (!(row.get("advice_cause") instanceof String cause)) {
+      return;
+    }
+    String folder = (String) row.get("advice_folder");
+    String selection = "--consumer=" + quote(folder);
+    if ("outbox".equals(row.get("step"))) {
+      selection = "--topic=" + quote(topic);
+    } else if (folder.startsWith(topic + "/")) {
+      String source = folder.substring(topic.length() + 1);
+      selection = "--topic=%s --source=%s".formatted(quote(topic), quote(source));
+    }
+    String pair = quote(String.valueOf(row.get("advice_pair")));
+    Map<String, String> values =
+        Map.of(
+            "selection", selection, "topic", quote(topic), "folder", quote(folder), "pair", pair);
+    String key = cause.replace(' ', '-');
+    String text =
+        PLACEHOLDER
+            .matcher(TEXTS.getProperty(row.get("step") + "." + key, TEXTS.getProperty(key, "")))
+            .replaceAll(name -> Matcher.quoteReplacement(values.get(name.group(1))));
+    row.keySet().removeIf(column -> column.startsWith("advice_"));
+    row.put("advice", "ok".equals(row.get("health")) ? null : text);
+  }
+
+  /** Quotes a word for a shell, if it needs that. */
+  public static String quote(String text) {
+    return text.matches("(--[\\w-]+=)?[\\w./:@+-]+")
+        ? text
+        : "'" + text.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,189 @@
+package io.twinbox.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.util.StringUtils;
+
+/** Tests the rules of the nightly reconcile that AlarmTest reaches rarely, or not at all. */
+@Tag("slow")
+class OpenFaultsTest extends TotalsTestBase {
+  @BeforeEach
+  void runConsumer() {
+    runConsumerSince(daysAgo(200));
+    jdbc.execute("SELECT reconcile_expect('ledger', '{revenue}', true)");
+  }
+
+  private List<String> troubleAfterANight(String... options) throws IOException {
+    reconcile(StringUtils.addStringToArray(options, "--scheduled"));
+    return trouble();
+  }
+
+  private List<String> trouble() throws IOException {
+    return rows("overview", "name", "state", "health").stream()
+        .filter(it -> !it.endsWith(" ok"))
+        .toList();
+  }
+
+  private void lose(String payload) {
+    put(payload);
+    jdbc.execute(
+        """
+        DELETE FROM pubsub_outbox_queue;
+        INSERT INTO pubsub_outbox_done SELECT id, topic_name, source, payload_hash, now() - interval '3 hours', 'm' FROM pubsub_outbox;
+        UPDATE pubsub_outbox SET created_at = now() - interval '3 hours'
+        """);
+  }
+
+  @Test
+  void aLostEventIsReportedUntilItIsAcceptedHoweverOldItGets() throws IOException {
+    row("C-1", "EUR", "1", "1", daysAgo(3));
+    published("lost", daysAgo(100), false);
+    assertThat(result("--scheduled", "--from=" + daysAgo(101))).isEqualTo("not final");
+    jdbc.execute("SELECT reconcile_expect('ledger', '{revenue}', true)");
+    assertThat(troubleAfterANight()).containsExactly("ledger failed needs repair");
+
+    repair("reconcile-accept --name=events:ledger");
+    assertThat(result("--scheduled", "--from=" + daysAgo(101))).isEqualTo("balanced");
+    assertThat(trouble()).isEmpty();
+
+    published("also lost", daysAgo(100), false);
+    assertThat(troubleAfterANight("--from=" + daysAgo(101))).hasSize(1);
+  }
+
+  @Test
+  void aLossIsReportedBeforeTheNightAndOutlastsARestartOfTheConsumer() throws IOException {
+    lose("lost");
+    assertThat(trouble()).containsExactly("ledger not received delayed");
+    assertThat(troubleAfterANight()).contains("ledger failed needs repair");
+    jdbc.execute("UPDATE transactional_inbox_consumer SET returned_at = now()");
+    assertThat(troubleAfterANight()).contains("ledger failed needs repair");
+    repair("reconcile-accept --name=events:ledger");
+    jdbc.execute("UPDATE transactional_inbox_consumer SET returned_at = NULL");
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  @Test
+  void withACustomKeyALossIsOnlyCountedBeforeEditionTen() throws IOException {
+    String ownKey = PROPERTIES + "twinbox.consume.key=payload.id\n";
+    topicFile("topic.properties", ownKey);
+    lose("{\"id\": \"1\"}");
+    assertThat(troubleAfterANight()).isEmpty();
+    assertThat(rows("overview", "detail")).anyMatch(it -> it.contains("has not received 1 of"));
+
+    topicFile("topic.properties", ownKey + "twinbox.edition=0.10");
+    assertThat(troubleAfterANight()).hasSize(1);
+    jdbc.execute("DELETE FROM pubsub_outbox");
+    assertThat(troubleAfterANight()).hasSize(1);
+  }
+
+  @Test
+  void anAcceptedDifferenceReturnsOnlyIfItChanges() throws IOException {
+    row("C-1", "EUR", "10", "9", daysAgo(3));
+    assertThat(troubleAfterANight()).hasSize(1);
+    repair("reconcile-accept --name=revenue");
+    row("C-1", "EUR", "5", "5", daysAgo(2));
+    assertThat(troubleAfterANight()).isEmpty();
+    row("C-1", "EUR", "5", null, daysAgo(2));
+    assertThat(troubleAfterANight()).hasSize(1);
+    row("C-1", "EUR", null, "5", daysAgo(2));
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  @Test
+  void emptyTotalsNeedAnOperatorOnlyIfThereWereEvents() throws IOException {
+    jdbc.execute("UPDATE reconcile_pair SET scheduled_since = now() - interval '9 days'");
+    assertThat(troubleAfterANight()).isEmpty();
+    jdbc.execute("DELETE FROM reconcile_result");
+    published("applied", daysAgo(3), true);
+    assertThat(troubleAfterANight()).containsExactly("ledger/revenue overdue needs repair");
+    repair("reconcile-accept --name=revenue");
+    assertThat(trouble()).isEmpty();
+  }
+
+  @Test
+  void aDifferenceEndsIfItsCorrectionLeavesBothSidesEmpty() throws IOException {
+    row("C-1", "EUR", null, "200", daysAgo(3));
+    assertThat(troubleAfterANight()).hasSize(1);
+    jdbc.execute("DELETE FROM booking");
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  private void runFiveDaysAgo(String nextRun) {
+    jdbc.update(
+        """
+        INSERT INTO produce_run (topic_name, source, backfill, started_at, finished_at, watermark, since, until, max_bytes_billed)
+        VALUES ('orders', 'usage', '', now() - interval '5 days', now() - interval '5 days', 'epoch', 'epoch', now(), 1);
+        INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('orders', 'usage', 'epoch');
+        INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', '0 6 2 * * UTC', now(), now() + CAST(? AS interval))
+        """,
+        nextRun);
+  }
+
+  private void query(String sql) throws IOException {
+    topicFile("query.sql", sql);
+    topicFile("topic.properties", PROPERTIES + "twinbox.source=usage");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, balanced", "100, different"})
+  void rowsThatWereLoadedJustBeforeARareRunAreComparedWithinTwoNights(String booked, String result)
+      throws IOException {
+    query(QUERY);
+    runFiveDaysAgo("20 days");
+    Instant run = Instant.parse(daysAgo(5));
+    row("loaded", "EUR", "10", booked, run.minusSeconds(600).toString());
+    published("loaded", daysAgo(5), true);
+    row("late, but within the lookback", "EUR", "10", null, run.minusSeconds(60).toString());
+    reconcile("--scheduled");
+    assertThat(result("--scheduled")).isEqualTo(result);
+  }
+
+  @Test
+  void aQueryThatHasNeverRunDoesNotHideTheAmountsOfAService() throws IOException {
+    query(QUERY + " AND FALSE");
+    jdbc.execute("INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', 'on-demand')");
+    row("from a service", "EUR", "50", "500", daysAgo(3));
+    published("from a service", daysAgo(3), true);
+    reconcile("--scheduled");
+    assertThat(troubleAfterANight()).containsExactly("ledger/revenue different needs repair");
+  }
+
+  @Test
+  void withADateColumnTheRowsOfTheLastRunsDayAreNotDue() throws IOException {
+    query(QUERY.replace("arrived >= @since", "DATE(arrived) >= DATE(@since)"));
+    runFiveDaysAgo("20 days");
+    row("C-1", "EUR", "1", null, now.minus(Duration.ofHours(5 * 24 + 6)).toString());
+    reconcile();
+    assertThat(out.toString()).contains("1  unread\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "arrived, 6, 20 days, unread and due",
+    "arrived, 4, 20 days, unread",
+    "arrived, 6, 2 hours, unread",
+    "arrived, 9, 2 hours, unread and due",
+    "@since, 9, 20 days, unread",
+    "TIMESTAMP_MICROS(7), 9, 20 days, unread"
+  })
+  void aRowIsDueIfTheRunFiveDaysAgoShouldHaveReadIt(
+      String watermark, int age, String nextRun, String state) throws IOException {
+    query(QUERY.replace("arrived AS", watermark + " AS"));
+    row("C-1", "EUR", "1", null, daysAgo(age));
+    runFiveDaysAgo(nextRun);
+    reconcile("--scheduled");
+    assertThat(out.toString()).contains("1  " + state + "\n");
+    run("overview", "--json");
+    assertThat(out.toString())
+        .contains("1 " + state + ":", watermark.equals("arrived") ? age + ".0 days ago" : "");
+  }
+}

@@ -1,0 +1,237 @@
+package io.twinbox.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
+import io.twinbox.command.Commands;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.simulation.Project.Ledger;
+import io.twinbox.simulation.Project.Order;
+import io.twinbox.simulation.Project.Part;
+import io.twinbox.simulation.Project.Source;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** An operator who does what the overview advises, and runs only commands that Twinbox prints. */
+final class OnCall {
+  private final Project project;
+
+  OnCall(Project project) {
+    this.project = project;
+  }
+
+  List<JsonNode> trouble() {
+    return run("twinbox overview --json")
+        .json()
+        .valueStream()
+        .filter(row -> !row.get("health").asText().equals("ok"))
+        .toList();
+  }
+
+  void repairEverything() throws Exception {
+    for (int step = 0; step < 30; step++) {
+      // The advice for a difference says to make the other repairs first.
+      Optional<JsonNode> row =
+          trouble().stream()
+              .min(
+                  Comparator.comparing(
+                      it ->
+                          List.of("not received", "failed", "different", "overdue")
+                              .indexOf(it.get("state").asText())));
+      if (row.isEmpty()) {
+        return;
+      }
+      project.tell("sees " + row.get());
+      follow(row.get());
+      project.passUntil(project.now.plusSeconds(1));
+      project.passUntil(project.now.plus(Duration.ofMinutes(16)));
+    }
+    throw new AssertionError("The advice does not end the alarm");
+  }
+
+  private void follow(JsonNode row) throws Exception {
+    String advice = row.get("advice").asText();
+    String error = row.get("error").asText();
+    List<String> names = List.of(row.get("name").asText().split("/"));
+    Part part = project.parts.stream().filter(it -> names.contains(it.name)).findAny().orElse(null);
+    if (advice.contains("misspelt")) {
+      String topic = find("topic.name=(\\w+)", advice);
+      Part bridge = new Part(topic, topic);
+      bridge.settings.put(
+          find("`([\\w.]+)=THE_RIGHT_TOPIC", advice), topic.replace("misspelt", ""));
+      project.deploy(bridge);
+    } else if (advice.contains("twinbox retire")) {
+      retire(part, row);
+    } else if (advice.contains("emit them with")) {
+      run(command("produce", advice));
+      reconcile(part, advice);
+    } else if (advice.contains("Start the route")) {
+      project.setStopped((Ledger) part, false);
+    } else if (advice.contains("corrected them in BigQuery")) {
+      correctRows((Source) part);
+      commit("produce-clear-rejects", advice);
+    } else if (error.contains("twinbox.reconcile.timeout")
+        && part.settings.remove("twinbox.reconcile.timeout") != null) {
+      part.files.replaceAll((name, text) -> text.replace(Life.ENDLESS, ""));
+      project.deploy(part);
+    } else if (error.contains("a topic of its own") && moveRareQuery(error, (Ledger) part)) {
+      project.tell("has moved the rare query");
+    } else {
+      reconcile(part, advice);
+    }
+  }
+
+  private void correctRows(Source source) {
+    project.withoutKey.clear();
+    project.load(source);
+  }
+
+  private void retire(Part part, JsonNode row) throws IOException {
+    boolean hasMoved = !part.topic.equals(row.get("topic").asText());
+    assertThat(part.pod == null || hasMoved).as("Only what is gone needs to be retired").isTrue();
+    Terminal.Result result = run(command("retire", row.get("advice").asText()) + " --yes");
+    if (result.exitCode() == 0) {
+      part.isRetired = !hasMoved;
+    } else {
+      assertThat(result.err()).contains("still open");
+      project.deploy(part);
+    }
+  }
+
+  private void reconcile(Part part, String advice) {
+    String out = run(command("reconcile", advice)).out();
+    List<String> repairs =
+        Pattern.compile("To repair them, run:\\s+(.+)")
+            .matcher(out)
+            .results()
+            .map(it -> it.group(1))
+            .toList();
+    if (!repairs.isEmpty()) {
+      for (String repair : repairs) {
+        assertThat(run(repair + (repair.contains("--reason") ? " --yes" : "")).exitCode()).isZero();
+      }
+    } else if (out.contains("Correct them in BigQuery")) {
+      correctRows((Source) part);
+    } else if (advice.contains("--name=events:") && out.contains("  lost")) {
+      // They cannot be published again, so book them by hand.
+      commit("reconcile-accept", advice);
+      correctLedger((Ledger) part);
+    } else if (advice.contains("If the amounts still differ") && out.contains("Different")) {
+      correctLedger((Ledger) part);
+    }
+  }
+
+  private void correctLedger(Ledger ledger) {
+    project.tell("corrects the ledger " + ledger.name);
+    project.database.jdbc.update(
+        "DELETE FROM simulation.faulty_handler WHERE consumer = ?", ledger.name);
+    project.database.jdbc.update(
+        "DELETE FROM booking WHERE starts_with(origin, ?)", ledger.name + "/");
+    for (int number : ledger.owed) {
+      Order order = project.orders.get(number);
+      project.database.jdbc.update(
+          "INSERT INTO booking VALUES (?, ?, ?, 10)",
+          number,
+          ledger.name + "/" + order.source().name,
+          Timestamp.from(order.at()));
+    }
+  }
+
+  /** Takes the steps of docs/reconcile.md#a-frequent-and-a-rare-query, unless they are done. */
+  private boolean moveRareQuery(String error, Ledger ledger) throws Exception {
+    Source rare = source(find("with the source (\\w+)", error));
+    if (!rare.topic.equals(ledger.topic)) {
+      return false;
+    }
+    run("twinbox produce --topic=%s --source=%s".formatted(rare.topic, rare.name));
+    project.passUntil(project.now.plus(Duration.ofMinutes(61)));
+    run("twinbox produce --topic=%s --source=%s".formatted(rare.topic, rare.name));
+    if (run("twinbox reconcile --consumer=" + ledger.name).out().contains("Different")) {
+      correctLedger(ledger);
+    }
+    rare.topic += "rare";
+    Ledger own = new Ledger(ledger.name + "rare", rare.topic, false, false);
+    own.compareWith(rare);
+    project.deploy(own);
+    deploy(rare, true);
+    ledger.compareWith(
+        project.all(Source.class).stream()
+            .filter(it -> it.topic.equals(ledger.topic))
+            .toArray(Source[]::new));
+    project.deploy(ledger);
+    return true;
+  }
+
+  /** Deploys a query whose name Twinbox refuses at first, as the refusal advises. */
+  void deploy(Source source, boolean isRename) throws IOException {
+    String refusal =
+        Throwables.getRootCause(catchThrowable(() -> project.deploy(source))).getMessage();
+    if (isRename) {
+      source.settings.put(
+          "twinbox.produce.from",
+          find("produce.from=(\\S+) for \\w+ with the source " + source.name + "\\b", refusal));
+    }
+    assertThat(run("twinbox " + find("`(accept-name .+?)`", refusal)).exitCode()).isZero();
+    project.deploy(source);
+  }
+
+  private void commit(String name, String advice) {
+    assertThat(run(command(name, advice) + " --yes").exitCode()).isZero();
+  }
+
+  private static String command(String name, String advice) {
+    return find("`(twinbox %s .+?)`".formatted(name), advice);
+  }
+
+  private static String find(String pattern, String text) {
+    Matcher match = Pattern.compile(pattern).matcher(text);
+    assertThat(match.find()).as("%s in %s", pattern, text).isTrue();
+    return match.group(1);
+  }
+
+  private Source source(String name) {
+    return project.all(Source.class).stream()
+        .filter(it -> it.name.equals(name))
+        .findAny()
+        .orElseThrow();
+  }
+
+  Terminal.Result run(String command) {
+    project.tick();
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int exitCode =
+        Commands.line(TopicSettings.read(project.root, project.environment), this::produce, null)
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(err, true))
+            .execute(
+                command.replaceFirst("^(twinbox|java -jar \\S+) ", "").replace("'", "").split(" "));
+    if (!command.contains("overview")) {
+      project.tell("$ %s%n%s%s".formatted(command, out, err));
+    }
+    assertThat(exitCode).as("%s: %s", command, err).isNotIn(2, 3);
+    return new Terminal.Result(exitCode, out.toString(), err.toString());
+  }
+
+  /** Runs produce or a backfill in the query's pod, instead of starting a new process for it. */
+  private void produce(String[] options) {
+    Pod pod = source(find("topic-dir=\\S+/(\\w+)", String.join(" ", options))).pod;
+    for (String option : options) {
+      if (option.matches("--twinbox.produce.(from|until)=.+")) {
+        pod.settings.put(find("--(.+?)=", option), find("=(.+)", option));
+      }
+    }
+    assertThat(pod.produce(pod.settings.isEmpty() ? "produce" : "produce-backfill")).isTrue();
+    pod.settings.clear();
+  }
+}

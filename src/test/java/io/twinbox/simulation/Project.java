@@ -1,0 +1,372 @@
+package io.twinbox.simulation;
+
+import static org.springframework.test.util.ReflectionTestUtils.getField;
+import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
+
+import com.google.protobuf.util.Timestamps;
+import com.google.pubsub.v1.PubsubMessage;
+import io.twinbox.command.NightlyReconcile;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.database.Pause;
+import io.twinbox.local.LocalPostgres;
+import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.produce.ProduceTicks;
+import io.twinbox.serve.Folder;
+import io.twinbox.serve.UptimePath;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.camel.CamelContext;
+import org.apache.camel.ProducerTemplate;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
+
+/** A project's folders, which run with their real routes and schedules on a simulated clock. */
+final class Project implements AutoCloseable {
+  static final String OFTEN = "";
+  static final String DAILY = "0 6 * * * UTC";
+
+  static final String MONTHLY = "0 6 2 * * UTC";
+  static final String ON_DEMAND = "on-demand";
+  static final Duration MAX_WAIT = Duration.ofDays(9);
+  private static final Path FILES = Path.of("src/test/resources/simulation/life");
+
+  /** A folder of the project. Its pod is null while it is not deployed. */
+  static class Part {
+    final String name;
+    final Map<String, String> files = new HashMap<>();
+    final Map<String, Object> settings = new TreeMap<>();
+    String topic;
+    String routes = "dispatch,maintain";
+    Pod pod;
+    boolean isRetired;
+
+    Part(String name, String topic) {
+      this.name = name;
+      this.topic = topic;
+    }
+  }
+
+  /** A query with a table of its own or, without a schedule, a service that emits events. */
+  static final class Source extends Part {
+    final String schedule;
+    final List<Order> orders = new ArrayList<>();
+    boolean isQuiet;
+    boolean isForgotten;
+
+    Source(String name, String topic, String schedule, Instant from) {
+      super(name, topic);
+      this.schedule = schedule;
+      if (schedule != null) {
+        routes = "produce,dispatch,maintain";
+        files.put("query.sql", file("query.sql").replace("SOURCE", name));
+        settings.put("twinbox.source", name);
+        settings.put("twinbox.produce.from", from);
+        settings.put("twinbox.produce.schedule", schedule);
+        settings.put("twinbox.produce.max-wait", MAX_WAIT.toDays() + "d");
+      }
+    }
+  }
+
+  /** A consumer that books orders. With a filter, it receives only those with even numbers. */
+  static final class Ledger extends Part {
+    final boolean hasFilter;
+    final List<PubsubMessage> backlog = new ArrayList<>();
+    final Set<Integer> owed = new TreeSet<>();
+    final Set<Integer> publishedWhileGone = new HashSet<>();
+    Instant began;
+    boolean isStopped;
+    boolean losesNext;
+
+    Ledger(String name, String topic, boolean hasOwnKey, boolean hasFilter) {
+      super(name, topic);
+      this.hasFilter = hasFilter;
+      routes = "consume,maintain";
+      Stream.of("handle.camel.yaml", "book.sql").forEach(it -> files.put(it, file(it)));
+      settings.put("twinbox.consumer", name);
+      settings.put("subscription.name", name);
+      settings.put("twinbox.consume.key", hasOwnKey ? "payload.order" : "attributes.outbox_id");
+      settings.put("twinbox.subscription.receives-all", hasFilter ? "false" : "");
+    }
+
+    void compareWith(Source... sources) {
+      List<String> names = Stream.of(sources).map(it -> it.name).toList();
+      String rows = "SELECT * FROM shop." + String.join(" UNION ALL SELECT * FROM shop.", names);
+      for (String side : List.of("sum.totals.bigquery.sql", "sum.totals.postgres.sql")) {
+        files.put(
+            side,
+            file(side)
+                .replace("ROWS", rows)
+                .replace("EVERY", hasFilter ? "2" : "1")
+                .replace("ORIGINS", "^%s/(%s)$".formatted(name, String.join("|", names))));
+      }
+    }
+
+    boolean hasTotals() {
+      return files.containsKey("sum.totals.postgres.sql");
+    }
+  }
+
+  /** Each order is worth 10. */
+  record Order(int number, Source source, Instant at) {
+    String payload() {
+      return "{\"order\": %d, \"origin\": \"%s\", \"at\": \"%s\"}"
+          .formatted(number, source.name, at);
+    }
+  }
+
+  final Path root;
+  final Database database;
+  final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
+  final List<Part> parts = new ArrayList<>();
+  final List<Order> orders = new ArrayList<>();
+  final Set<Integer> published = new HashSet<>();
+  final Set<Order> withoutKey = new HashSet<>();
+  final Map<String, Object> environment = new HashMap<>();
+  final List<String> story = new ArrayList<>();
+  Instant now = Instant.parse("2026-01-10T11:00:00Z");
+  private int lastMessageId;
+
+  Project(Path root, Database database) {
+    this.root = root;
+    this.database = database;
+    database.empty();
+    tick();
+    // The Pub/Sub address is a placeholder, because no simulated pod has a Pub/Sub client.
+    environment.put("pubsub.emulator.host", bigQuery.url().replace("http://", ""));
+    environment.put("bigquery.emulator.host", bigQuery.url());
+    environment.put("google.cloud.project", "simulation");
+    environment.put(
+        "spring.datasource.url", Switchboard.add("commands", () -> database.connect(null)));
+    environment.put("spring.datasource.username", LocalPostgres.USER);
+    environment.put("spring.datasource.password", LocalPostgres.PASSWORD);
+  }
+
+  private static String file(String name) {
+    return Machines.read(FILES.resolve(name));
+  }
+
+  void tell(String what) {
+    story.add(now.toString().substring(0, 16) + " " + what);
+  }
+
+  void tick() {
+    now = now.plusMillis(1);
+    database.setClock(now);
+  }
+
+  <T extends Part> List<T> running(Class<T> kind) {
+    return all(kind).stream().filter(it -> it.pod != null).toList();
+  }
+
+  <T extends Part> List<T> all(Class<T> kind) {
+    return parts.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** Writes the folder, and starts or restarts its process. */
+  void deploy(Part part) throws IOException {
+    remove(part);
+    if (!parts.contains(part)) {
+      parts.add(part);
+    }
+    part.settings.putAll(Map.of("topic.name", part.topic, "twinbox.edition", "0.10"));
+    tell("deploy %s with %s".formatted(part.settings, part.files.keySet()));
+    Path dir = Files.createDirectories(root.resolve("topics").resolve(part.name));
+    Files.write(
+        dir.resolve("topic.properties"),
+        part.settings.entrySet().stream().map(Object::toString).toList());
+    for (Map.Entry<String, String> file : part.files.entrySet()) {
+      Files.writeString(dir.resolve(file.getKey()), file.getValue());
+    }
+    if (part instanceof Source source) {
+      load(source);
+    } else if (part instanceof Ledger ledger && ledger.began == null) {
+      ledger.began = now;
+    }
+    Map<String, Object> settings = new HashMap<>(environment);
+    settings.putAll(Map.of("twinbox.routes", part.routes, "twinbox.reconcile.scheduled", true));
+    tick();
+    part.pod = new Pod(part.name, dir, () -> database, settings);
+    part.pod.publisher =
+        events -> publish(events, part.settings.getOrDefault("twinbox.dispatch.topic", part.topic));
+    part.pod.start();
+    part.isRetired = false;
+    call(part, "io.twinbox.operate.ExpectedPairs", "recordOnce");
+    call(part, "produceTicks", "report");
+    part.pod.maintain();
+    reconcileIfDue();
+  }
+
+  static void call(Part part, String bean, String method) {
+    invokeMethod(part.pod.beans.getBean(bean), method);
+  }
+
+  void remove(Part part) throws IOException {
+    if (part.pod != null) {
+      part.pod.close();
+      FileSystemUtils.deleteRecursively(part.pod.folder);
+      part.pod = null;
+    }
+  }
+
+  /** Adds an order to the source's table. A service also emits it, to the given topic. */
+  Order place(Source source, Instant at, String topic) {
+    Order order = new Order(orders.size(), source, at);
+    orders.add(order);
+    source.orders.add(order);
+    load(source);
+    if (source.schedule == null) {
+      database.jdbc.queryForList(
+          "SELECT outbox_put(?, CAST(? AS text), event_key => ?)",
+          topic,
+          order.payload(),
+          "" + order.number);
+    }
+    return order;
+  }
+
+  void load(Source source) {
+    ((Map<?, ?>) getField(bigQuery, "tables")).remove("shop." + source.name);
+    bigQuery.createTable("shop", source.name, file("schema.json"));
+    bigQuery.append("shop", source.name, source.orders.stream().map(this::row).toList());
+  }
+
+  private String row(Order order) {
+    return Terminal.JSON
+        .createObjectNode()
+        .put("number", order.number)
+        .put("event_key", withoutKey.contains(order) ? null : "" + order.number)
+        .put("payload", order.payload())
+        .put("watermark", order.at.toString())
+        .toString();
+  }
+
+  private Map<String, Object> publish(List<?> events, Object topic) {
+    List<String> ids = new ArrayList<>();
+    for (Object event : events) {
+      ids.add("" + ++lastMessageId);
+      PubsubMessage message =
+          ((PubsubMessage) getField(event, "message"))
+              .toBuilder()
+                  .setMessageId("" + lastMessageId)
+                  .setPublishTime(Timestamps.fromMillis(now.toEpochMilli()))
+                  .build();
+      int order = Broker.orderIn(message);
+      boolean isNew = published.add(order);
+      for (Ledger ledger : all(Ledger.class)) {
+        if (ledger.topic.equals(topic) && (!ledger.hasFilter || order % 2 == 0)) {
+          if (isNew) {
+            ledger.owed.add(order);
+          }
+          if (ledger.pod == null) {
+            ledger.publishedWhileGone.add(order);
+          }
+          if (isNew && ledger.losesNext) {
+            tell("%s loses order %d".formatted(ledger.name, order));
+            ledger.losesNext = false;
+          } else {
+            ledger.backlog.add(message);
+          }
+        }
+      }
+    }
+    return Map.of(
+        "published",
+        events.stream().map(it -> (Long) getField(it, "seq")).toArray(Long[]::new),
+        "messageIds",
+        ids.toArray(String[]::new),
+        "refused",
+        new Long[0],
+        "errors",
+        new String[0]);
+  }
+
+  /** Moves the clock, and lets each process do what is due by then. */
+  void passUntil(Instant time) throws Exception {
+    now = time;
+    tick();
+    // The consumers have been renewing their names all along.
+    database.jdbc.update(
+        "UPDATE transactional_inbox_consumer SET seen_at = now(), new_seen_at = now() WHERE consumer = ANY (?)",
+        (Object) running(Ledger.class).stream().map(it -> it.name).toArray(String[]::new));
+    for (Part part : running(Part.class)) {
+      part.pod.heartbeat();
+      ConfigurableApplicationContext beans = part.pod.beans;
+      if (part.routes.contains("produce")) {
+        beans
+            .getBean(ProduceTicks.class)
+            .runIfDue(
+                beans.getBean(ProducerTemplate.class), beans.getBean("producePause", Pause.class));
+      }
+    }
+    flow();
+  }
+
+  private void flow() {
+    tick();
+    for (Part part : running(Part.class)) {
+      String queued = "SELECT FROM pubsub_outbox_queue WHERE topic_name = ?";
+      while (part.routes.contains("dispatch")
+          && !database.jdbc.queryForList(queued, part.topic).isEmpty()) {
+        part.pod.dispatch();
+      }
+    }
+    long oldest = now.minus(Duration.ofDays(7)).getEpochSecond();
+    for (Ledger ledger : running(Ledger.class)) {
+      ledger.backlog.removeIf(
+          it ->
+              it.getPublishTime().getSeconds() < oldest
+                  || (!ledger.isStopped && ledger.pod.deliver(it)));
+    }
+    tick();
+  }
+
+  void reconcileIfDue() {
+    for (Part part : running(Part.class)) {
+      if (!part.files.isEmpty()) {
+        tick();
+        NightlyReconcile.runIfDue(
+            TopicSettings.with(part.pod.beans.getEnvironment(), environment),
+            part.pod.beans.getBean(DataSource.class));
+      }
+    }
+  }
+
+  void setStopped(Ledger ledger, boolean isStopped) throws Exception {
+    CamelContext camel = ledger.pod.beans.getBean(CamelContext.class);
+    if (isStopped) {
+      camel.getRouteController().stopRoute("consume");
+    } else {
+      camel.getRouteController().startRoute("consume");
+    }
+    ledger.isStopped = isStopped;
+    ledger.pod.heartbeat();
+  }
+
+  Health path() {
+    Map<Folder, ConfigurableApplicationContext> folders = new LinkedHashMap<>();
+    running(Part.class)
+        .forEach(it -> folders.put(new Folder(it.pod.folder, it.topic, "", it.name), it.pod.beans));
+    return UptimePath.look(folders, now);
+  }
+
+  @Override
+  public void close() {
+    running(Part.class).forEach(it -> it.pod.close());
+    bigQuery.close();
+  }
+}
