@@ -23,6 +23,7 @@ final class EventVerdict {
   private final Map<String, Object> facts;
 
   private final boolean hasNewFaults;
+  private final boolean hasAcceptedFaults;
 
   EventVerdict(ReconciledFolder folder, Settlement settled, Connection inbox) {
     this.folder = folder;
@@ -32,6 +33,11 @@ final class EventVerdict {
     this.hasNewFaults =
         facts.get("findings") != null
             && Databases.jdbc(inbox).queryForObject(isNew, facts, Boolean.class);
+    String overlaps =
+        "SELECT count(*) > 0 FROM reconcile_result WHERE consumer = :folder AND name = '' AND accepted_at IS NOT NULL AND findings && string_to_array(:findings, ',')";
+    this.hasAcceptedFaults =
+        facts.get("findings") != null
+            && Databases.jdbc(inbox).queryForObject(overlaps, facts, Boolean.class);
   }
 
   /** Returns whether events are lost or were never emitted, and nobody has accepted that. */
@@ -47,6 +53,17 @@ final class EventVerdict {
    * them.
    */
   void record(TotalsReconciler results, Instant until, boolean scheduled, boolean hasTotals) {
+    boolean isUnprovable = Boolean.TRUE.equals(facts.get("is_unprovable"));
+    if (isUnprovable) {
+      folder.notes.add(
+          "An earlier run found lost events whose payloads have since been deleted, so no run can tell whether they have arrived. Check your tables, and then end that alarm with reconcile-accept --name=events:"
+              + facts.get("folder"));
+    }
+    if (hasAcceptedFaults) {
+      folder.notes.add(
+          "%s of these faults were accepted earlier. Before you correct one by hand, check whether somebody already has. audit lists the reasons."
+              .formatted(hasNewFaults ? "Some" : "All"));
+    }
     List<String> remarks = new ArrayList<>();
     for (State it : folder.states) {
       boolean waits = it.state().equals("unread") && settled.is("has_schedule");
@@ -69,10 +86,7 @@ final class EventVerdict {
     }
     Map<String, Object> columns = new HashMap<>();
     // Such a run may have missed an earlier fault, so it must not resolve it.
-    boolean isPartial =
-        until != null
-            || settled.count("waiting") > 0
-            || Boolean.TRUE.equals(facts.get("is_unprovable"));
+    boolean isPartial = until != null || settled.count("waiting") > 0 || isUnprovable;
     columns.put("unsettled", isPartial ? 1 : 0);
     Result result = Result.BALANCED;
     if (folder.error != null) {

@@ -64,6 +64,11 @@ record RepairNotes(List<String> lines, boolean skipped, boolean missed) {
     if (repair.equals("retire")) {
       return note("Nothing has changed.", false);
     }
+    if (repair.equals("reconcile-accept")
+        && String.valueOf(parameters.getValue("name")).startsWith("events:")) {
+      return note(
+          "No fault is open under this name. The command overview lists the open ones.", true);
+    }
     if (repair.equals("resume")) {
       return note("There is no such pause. The operation pauses lists the current pauses.", false);
     }

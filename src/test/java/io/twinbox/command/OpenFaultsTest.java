@@ -53,6 +53,7 @@ class OpenFaultsTest extends TotalsTestBase {
 
     repair("reconcile-accept --name=events:ledger");
     assertThat(result("--scheduled", "--from=" + daysAgo(101))).isEqualTo("balanced");
+    assertThat(out + " " + err).contains("All of these faults were accepted");
     assertThat(trouble()).isEmpty();
 
     published("also lost", daysAgo(100), false);
@@ -83,6 +84,9 @@ class OpenFaultsTest extends TotalsTestBase {
     assertThat(troubleAfterANight()).hasSize(1);
     jdbc.execute("DELETE FROM pubsub_outbox");
     assertThat(troubleAfterANight()).hasSize(1);
+    assertThat(jdbc.queryForList("SELECT reason FROM reconcile_result", String.class))
+        .asString()
+        .contains("end that alarm with reconcile-accept --name=events:ledger");
   }
 
   @Test

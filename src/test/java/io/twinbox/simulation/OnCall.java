@@ -80,8 +80,8 @@ final class OnCall {
     } else if (advice.contains("corrected them in BigQuery")) {
       correctRows((Source) part);
       commit("produce-clear-rejects", advice);
-    } else if (error.contains("twinbox.reconcile.timeout")
-        && part.settings.remove("twinbox.reconcile.timeout") != null) {
+    } else if (part.settings.remove("twinbox.reconcile.timeout") != null) {
+      // A run by hand has no deadline, so mend endless totals before any other repair.
       part.files.replaceAll((name, text) -> text.replace(Life.ENDLESS, ""));
       project.deploy(part);
     } else if (error.contains("a topic of its own") && moveRareQuery(error, (Ledger) part)) {
@@ -109,7 +109,8 @@ final class OnCall {
   }
 
   private void reconcile(Part part, String advice) {
-    String out = run(command("reconcile", advice)).out();
+    Terminal.Result result = run(command("reconcile", advice));
+    String out = result.out();
     List<String> repairs =
         Pattern.compile("To repair them, run:\\s+(.+)")
             .matcher(out)
@@ -122,10 +123,15 @@ final class OnCall {
       }
     } else if (out.contains("Correct them in BigQuery")) {
       correctRows((Source) part);
-    } else if (advice.contains("--name=events:") && out.contains("  lost")) {
+    } else if (advice.contains("--name=events:")
+        && out.contains("  lost")
+        && !result.err().contains("All of these faults were accepted")) {
       // They cannot be published again, so book them by hand.
       commit("reconcile-accept", advice);
       correctLedger((Ledger) part);
+    } else if (advice.contains("--name=events:") && result.err().contains("no run can tell")) {
+      correctLedger((Ledger) part);
+      commit("reconcile-accept", advice);
     } else if (advice.contains("If the amounts still differ") && out.contains("Different")) {
       correctLedger((Ledger) part);
     }

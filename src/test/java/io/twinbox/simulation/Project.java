@@ -201,8 +201,7 @@ final class Project implements AutoCloseable {
     settings.putAll(Map.of("twinbox.routes", part.routes, "twinbox.reconcile.scheduled", true));
     tick();
     part.pod = new Pod(part.name, dir, () -> database, settings);
-    part.pod.publisher =
-        events -> publish(events, part.settings.getOrDefault("twinbox.dispatch.topic", part.topic));
+    part.pod.publisher = events -> publish(events, part);
     part.pod.start();
     part.isRetired = false;
     call(part, "io.twinbox.operate.ExpectedPairs", "recordOnce");
@@ -255,7 +254,8 @@ final class Project implements AutoCloseable {
         .toString();
   }
 
-  private Map<String, Object> publish(List<?> events, Object topic) {
+  private Map<String, Object> publish(List<?> events, Part publisher) {
+    Object topic = publisher.settings.getOrDefault("twinbox.dispatch.topic", publisher.topic);
     List<String> ids = new ArrayList<>();
     for (Object event : events) {
       ids.add("" + ++lastMessageId);
@@ -275,7 +275,8 @@ final class Project implements AutoCloseable {
           if (ledger.pod == null) {
             ledger.publishedWhileGone.add(order);
           }
-          if (isNew && ledger.losesNext) {
+          // docs/guarantees.md promises no alarm for a loss under a misspelt name.
+          if (isNew && ledger.losesNext && topic.equals(publisher.topic)) {
             tell("%s loses order %d".formatted(ledger.name, order));
             ledger.losesNext = false;
           } else {
