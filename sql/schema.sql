@@ -492,8 +492,24 @@ CREATE TABLE twinbox_process (
   -- The routes that somebody has stopped or suspended through JMX.
   stopped_routes text[] NOT NULL DEFAULT '{}'::text[],
   stopped_at timestamptz,
+  -- The jobs that a service runs on request. Only one row of each instance has them.
+  jobs jsonb,
   CONSTRAINT twinbox_process_pkey PRIMARY KEY (id)
 );
+
+-- A requested run for a consumer, or for a query (TOPIC/SOURCE). It takes the lease in twinbox_tick.
+CREATE TABLE twinbox_request (
+  audit_id bigint NOT NULL,
+  job text COLLATE "C" NOT NULL,
+  name text COLLATE "C" NOT NULL,
+  -- When a waiting request lapses, or when the run that has taken it counts as interrupted.
+  expires_at timestamptz NOT NULL DEFAULT now() + '00:10:00'::interval,
+  run_id uuid,
+  outcome text,
+  summary text,
+  CONSTRAINT twinbox_request_pkey PRIMARY KEY (audit_id, name)
+);
+CREATE INDEX twinbox_request_open ON twinbox_request (expires_at) WHERE outcome IS NULL;
 
 -- Each restore of this database. An event from before doubt_until may have had effects that the database has lost.
 CREATE TABLE twinbox_restore (
@@ -899,6 +915,14 @@ SELECT part, name, paused_at, who, reason,
         WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
           AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding
 FROM twinbox_pause AS p;
+
+-- Lists the jobs that a running service would run on request. A job's name is that of a consumer, or TOPIC/SOURCE for a
+-- query.
+CREATE VIEW twinbox_served AS
+SELECT DISTINCT served.job, served.topic, served.name
+FROM twinbox_process
+CROSS JOIN jsonb_to_recordset(jobs) AS served (job text, topic text, name text)
+WHERE seen_at > now() - interval '30 seconds';
 
 -- FUNCTIONS
 
@@ -1511,12 +1535,17 @@ FROM twinbox_pause AS p;
 --   Accepts a rename, by recording another allowed value for a setting such as topic.name or twinbox.consumer.
 --   Defined in V18, V27, V49, V55.
 
+-- twinbox_allow_emit(grantee text) RETURNS void
+--   Lets a database user emit, schedule and cancel events without the role twinbox_emit. Call it as the owner of Twinbox's
+--   tables.
+--   Defined in V58.
+
 -- twinbox_audit_add(action text, reason text, ids text[]) RETURNS bigint
 --   Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
 --   Defined in V4.
 
 -- twinbox_audit_describe() RETURNS trigger
---   Defined in V20, V36, V50, V57.
+--   Defined in V20, V36, V50, V57, V58.
 
 -- twinbox_begin_restore(its_backup timestamptz, stopped timestamptz) RETURNS timestamptz
 --   Records a restore, and marks events that may have been published since the backup as possible duplicates (attribute
@@ -1608,7 +1637,7 @@ FROM twinbox_pause AS p;
 
 -- twinbox_pause(its_part text, its_name text, why text) RETURNS SETOF twinbox_pause_status
 --   Pauses consume for a consumer, or dispatch or produce for a topic. An earlier pause stays as it is.
---   Defined in V36.
+--   Defined in V36, V58.
 
 -- twinbox_pause_name(part text, name text, topic text, consumer text) RETURNS text
 --   Returns the name of the consumer or topic to pause or resume. Fails for an unknown name, because a misspelled name would
@@ -1648,6 +1677,11 @@ FROM twinbox_pause AS p;
 -- twinbox_report_routes(its_process uuid, stopped text[], login text) RETURNS void
 --   Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.
 --   Defined in V57.
+
+-- twinbox_request_run(its_job text, its_name text, reason text) RETURNS text
+--   Asks a running service to run produce or reconcile for a topic, a consumer or a query (TOPIC/SOURCE). Returns the names
+--   that it will run for.
+--   Defined in V58.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or

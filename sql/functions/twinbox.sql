@@ -49,6 +49,24 @@ BEGIN
 END
 $$;
 
+-- ==== twinbox_allow_emit
+-- Lets a database user emit, schedule and cancel events without the role twinbox_emit. Call it as the owner of Twinbox's tables.
+
+CREATE OR REPLACE FUNCTION twinbox_allow_emit(grantee text)
+RETURNS void
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+AS $$
+BEGIN
+  IF NOT has_schema_privilege(grantee, current_schema(), 'USAGE') THEN
+    EXECUTE format('GRANT USAGE ON SCHEMA %I TO %I', current_schema(), grantee);
+  END IF;
+  EXECUTE (SELECT format('GRANT EXECUTE ON FUNCTION %s TO %I', string_agg(CAST(CAST(oid AS regprocedure) AS text), ', '), grantee)
+           FROM pg_proc
+           WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace) AND proname IN ('outbox_put', 'outbox_schedule', 'outbox_cancel'));
+END
+$$;
+
 -- ==== twinbox_audit_add
 -- Records a repair in the audit trail, and returns the number of ids. Every repair function calls twinbox_audit_add.
 
@@ -83,7 +101,7 @@ BEGIN
     SELECT string_agg(DISTINCT consumer, ', '), array_remove(array_agg(idempotency_key), NULL) INTO new.name, new.keys
     FROM transactional_inbox_dead_letter
     WHERE id = ANY (ARRAY(SELECT CAST(given AS bigint) FROM unnest(new.ids) AS given WHERE given ~ '^[0-9]{1,18}$'));
-  ELSIF new.action IN ('pause', 'resume', 'retire', 'stop_route', 'start_route') THEN
+  ELSIF new.action IN ('pause', 'resume', 'retire', 'request_run', 'stop_route', 'start_route') THEN
     new.name := substring(new.ids[1] FROM ' (.*)');
   ELSE
     new.name := coalesce((SELECT topic_name FROM pubsub_outbox WHERE id = twinbox_uuid(new.ids[1])),
@@ -604,6 +622,11 @@ BEGIN
   VALUES (its_part, its_name, coalesce(btrim(why), ''))
   ON CONFLICT ON CONSTRAINT twinbox_pause_pkey DO NOTHING;
   PERFORM twinbox_audit_add('pause', why, CASE WHEN FOUND THEN ARRAY[its_part || ' ' || its_name] END);
+  -- Cancel waiting requests, because nobody expects a query to run when the pause ends.
+  UPDATE twinbox_request
+  SET outcome = 'cancelled', summary = 'A pause began before the run, so nothing was run.'
+  WHERE CASE its_part WHEN 'produce' THEN starts_with(name, its_name || '/') WHEN 'consume' THEN name = its_name END
+    AND run_id IS NULL AND outcome IS NULL AND expires_at > now();
   RETURN QUERY SELECT * FROM twinbox_pause_status WHERE (part, name) = (its_part, its_name);
 END
 $$;
@@ -880,6 +903,48 @@ AS $$
   UPDATE twinbox_process
   SET stopped_routes = stopped, stopped_at = CASE WHEN stopped <> '{}' THEN coalesce(stopped_at, now()) END
   WHERE id = its_process AND stopped_routes <> stopped;
+$$;
+
+-- ==== twinbox_request_run
+-- Asks a running service to run produce or reconcile for a topic, a consumer or a query (TOPIC/SOURCE). Returns the names that it will run for.
+
+CREATE OR REPLACE FUNCTION twinbox_request_run(its_job text, its_name text, reason text)
+RETURNS text
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  names  CONSTANT text[] := ARRAY(SELECT DISTINCT name FROM twinbox_served WHERE job = its_job AND its_name IN (topic, name) ORDER BY 1);
+  -- These queries and consumers of the topic run elsewhere, or not at all.
+  others CONSTANT text[] := ARRAY(SELECT name FROM twinbox_part
+                                  WHERE NOT is_retired AND name NOT IN (SELECT name FROM twinbox_served WHERE job IN (its_job, part))
+                                    AND (part = 'produce' AND starts_with(name, its_name || '/')
+                                         OR its_job = 'reconcile' AND name IN (SELECT used_by FROM twinbox_name WHERE (setting, value) = ('topic.name', its_name))));
+  paused CONSTANT text := min(p.part || ' of ' || p.name) FROM twinbox_pause AS p, unnest(names) AS asked
+                          WHERE (p.part, p.name) IN (('consume', asked), ('produce', substring(asked FROM '^[^/]*(?=/)')));
+BEGIN
+  IF its_job NOT IN ('produce', 'reconcile') THEN
+    RAISE EXCEPTION 'The job must be produce or reconcile.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF coalesce(its_name, '') = '' THEN
+    RAISE EXCEPTION 'Nothing is selected. Add --topic or --consumer.' USING ERRCODE = 'invalid_parameter_value';
+  ELSIF twinbox_is_held('') THEN
+    RAISE EXCEPTION 'The database is on hold, so the service takes no request. The command restore says what to do.';
+  ELSIF names = '{}' THEN
+    RAISE EXCEPTION 'No running service would run % for %. %', its_job, its_name,
+      coalesce('It runs that for ' || (SELECT string_agg(name, ', ' ORDER BY name) FROM twinbox_served WHERE job = its_job) || '.',
+               format('Start twinbox serve of version 0.10.0 or newer, and check its --without. Without serve, use the command %s.', its_job));
+  ELSIF its_job = 'produce' AND cardinality(names || others) > 1 THEN
+    RAISE EXCEPTION 'The topic has several queries. Add --name=%.', array_to_string(names, ' or --name=') USING ERRCODE = 'invalid_parameter_value';
+  ELSIF paused IS NOT NULL THEN
+    RAISE EXCEPTION '% is paused. Ask again after it has been resumed.', paused;
+  END IF;
+  PERFORM twinbox_audit_add('request_run', reason, ARRAY[its_job || ' ' || its_name]);
+  INSERT INTO twinbox_request (audit_id, job, name, outcome, summary)
+  SELECT currval(pg_get_serial_sequence('twinbox_audit', 'id')), its_job, *
+  FROM (SELECT unnest(names), NULL, NULL UNION ALL SELECT unnest(others), 'not final', 'No running service has this folder, so it was not checked.') AS asked;
+  RETURN array_to_string(names, ', ');
+END
 $$;
 
 -- ==== twinbox_resolve

@@ -377,3 +377,12 @@ SELECT part, name, paused_at, who, reason,
         WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
           AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding
 FROM twinbox_pause AS p;
+
+-- ==== twinbox_served
+-- Lists the jobs that a running service would run on request. A job's name is that of a consumer, or TOPIC/SOURCE for a query.
+
+CREATE OR REPLACE VIEW twinbox_served AS
+SELECT DISTINCT served.job, served.topic, served.name
+FROM twinbox_process
+CROSS JOIN jsonb_to_recordset(jobs) AS served (job text, topic text, name text)
+WHERE seen_at > now() - interval '30 seconds';

@@ -1,5 +1,5 @@
 -- Shows the current state of the messages or events that a repair changed: applied, published, pending, failed again, held back or
--- discarded.
+-- discarded. For request-run, it shows how each run has ended.
 -- @repair  The repair's number, as the operation audit shows it
 WITH repair AS (
   SELECT at, action, unnest(ids) AS id FROM twinbox_audit WHERE id = :repair
@@ -35,7 +35,14 @@ followed AS (
   LEFT JOIN pubsub_outbox_done AS done ON done.id = twinbox_uuid(r.id)
   WHERE action IN ('outbox_replay', 'outbox_discard', 'outbox_republish')
 )
-SELECT outcome, count(*) AS count, mode() WITHIN GROUP (ORDER BY last_error) FILTER (WHERE outcome = 'failed again') AS error
+SELECT outcome, count(*) AS count, mode() WITHIN GROUP (ORDER BY last_error) FILTER (WHERE outcome = 'failed again') AS error, NULL AS run
 FROM followed
 GROUP BY outcome
-ORDER BY outcome
+UNION ALL
+SELECT coalesce(outcome, CASE WHEN expires_at > now() THEN 'pending' WHEN run_id IS NULL THEN 'expired' ELSE 'interrupted' END), 1, NULL,
+       name || ': ' || coalesce(summary, CASE WHEN expires_at > now() THEN CASE WHEN run_id IS NULL THEN 'waiting for the service' ELSE 'running' END
+                                              WHEN run_id IS NULL THEN 'No service took the request in time, so nothing was run.'
+                                              ELSE 'The service stopped responding, and may have done some or all of the work. It is safe to ask again.' END)
+FROM twinbox_request
+WHERE audit_id = :repair
+ORDER BY outcome, run

@@ -1,9 +1,10 @@
 -- Grants each Twinbox role the permissions that the statements of its route set need, and no others.
 --
 -- Flyway runs this file whenever it has changed. The migration job runs it every time, because a dump may have left out the permissions, or the
--- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql).
+-- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
+-- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V57. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V58. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -46,7 +47,7 @@ BEGIN
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
-        'twinbox_retire', 'twinbox_report_routes', 'reconcile_not_received')
+        'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -69,7 +70,7 @@ BEGIN
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
                       'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error',
                       'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice', 'call_doubt_start',
-                      'twinbox_repairs', 'inbox_next_step', 'call_settings_changed')
+                      'twinbox_repairs', 'inbox_next_step', 'call_settings_changed', 'twinbox_allow_emit')
   LOOP
     EXECUTE format('ALTER FUNCTION %s SET search_path = %I, pg_temp', routine, current_schema());
   END LOOP;
@@ -81,31 +82,37 @@ GRANT SELECT ON call_rule TO PUBLIC;
 
 DO $$
 BEGIN
+  -- A project that runs as one service needs only this role.
+  IF to_regrole('twinbox_emit') IS NOT NULL THEN
+    PERFORM twinbox_allow_emit('twinbox_emit');
+    GRANT SELECT ON twinbox_schema_history TO twinbox_emit;
+  END IF;
   IF to_regrole('twinbox_dispatch') IS NULL THEN
-    RAISE NOTICE 'The Twinbox roles do not exist, so nothing is granted.';
+    RAISE NOTICE 'The roles for separate processes do not exist, so nothing is granted to them.';
     RETURN;
   END IF;
 
-  IF NOT has_schema_privilege('twinbox_emit', current_schema(), 'USAGE') THEN
-    EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_emit, twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read',
+  IF NOT has_schema_privilege('twinbox_dispatch', current_schema(), 'USAGE') THEN
+    EXECUTE format('GRANT USAGE ON SCHEMA %I TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read',
                    current_schema());
   END IF;
 
   GRANT SELECT ON twinbox_schema_history
-    TO twinbox_emit, twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;
+    TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;
 
   GRANT SELECT ON twinbox_pause TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_process TO twinbox_produce, twinbox_dispatch, twinbox_consume;
   GRANT SELECT ON twinbox_pause_status TO twinbox_maintain, twinbox_read;
   GRANT SELECT ON twinbox_database, twinbox_hold, twinbox_restore
     TO twinbox_produce, twinbox_dispatch, twinbox_consume, twinbox_maintain, twinbox_read;
-  GRANT SELECT ON twinbox_process, twinbox_part, twinbox_retirement TO twinbox_maintain;
+  GRANT SELECT ON twinbox_process, twinbox_part, twinbox_retirement, twinbox_served TO twinbox_maintain;
 
   GRANT SELECT ON pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done TO twinbox_produce;
   GRANT INSERT (id, topic_name, source, event_key, payload, attributes, ordering_key) ON pubsub_outbox TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE ON produce_watermark, produce_reject, produce_changed TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON produce_run TO twinbox_produce;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_tick TO twinbox_produce, twinbox_maintain;
+  GRANT SELECT, UPDATE ON twinbox_request TO twinbox_produce, twinbox_maintain;
   GRANT SELECT ON produce_schedule TO twinbox_maintain, twinbox_read;
   GRANT SELECT, DELETE ON produce_allowance TO twinbox_produce;
   GRANT SELECT ON produce_preview TO twinbox_produce, twinbox_maintain;
@@ -137,7 +144,7 @@ BEGIN
     pubsub_outbox_queue, pubsub_outbox_status, pubsub_outbox_backlog, produce_watermark, produce_watermark_status, produce_run, twinbox_audit
     TO twinbox_read;
   IF to_regrole('twinbox_operate') IS NOT NULL THEN
-    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call TO twinbox_operate;
+    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call, twinbox_request TO twinbox_operate;
   END IF;
 END
 $$;

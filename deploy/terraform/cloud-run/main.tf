@@ -6,6 +6,11 @@ locals {
   # The same version as in the pods.
   proxy_image = regex("image: (\\S+/cloud-sql-proxy:\\S+)", file("${path.module}/../../../k8s/workloads/workloads.yaml"))[0]
 
+  options = compact([
+    length(var.without) > 0 ? "--without=${join(",", var.without)}" : "",
+    var.connections == null ? "" : "--connections=${var.connections}",
+  ])
+
   lines = regexall("(?m)^[ \\t]*([\\w.-]+)=([^\\r\\n]*)", join("\n", [for name in var.variable_files : file(name)]))
   variables = merge(
     { LOGGING_STRUCTURED_FORMAT_CONSOLE = "logstash", LOGGING_STRUCTURED_JSON_RENAME_LEVEL = "severity" },
@@ -92,7 +97,7 @@ resource "google_cloud_run_v2_service" "this" {
     containers {
       name       = "twinbox"
       image      = "${local.image}:${var.image_tag}"
-      args       = concat(["serve", "/etc/twinbox/project"], length(var.without) > 0 ? ["--without=${join(",", var.without)}"] : [])
+      args       = concat(["serve", "/etc/twinbox/project"], local.options)
       depends_on = ["cloud-sql-proxy"]
 
       ports { container_port = 8080 }

@@ -39,6 +39,12 @@ variable "without" {
   type        = list(string)
 }
 
+variable "connections" {
+  description = "The most database connections that one instance opens, as for twinbox serve --connections. A rollout needs twice as many."
+  type        = number
+  default     = null
+}
+
 variable "memory" {
   description = "The memory of Twinbox's container, up to 4Gi."
   type        = string

@@ -83,3 +83,15 @@ run "the_service_can_be_stopped" {
     image_tag = null
   }
 }
+
+run "a_larger_project_can_have_more_connections" {
+  variables {
+    connections = 60
+    without     = []
+  }
+
+  assert {
+    condition     = join(" ", google_cloud_run_v2_service.this[0].template[0].containers[0].args) == "serve /etc/twinbox/project --connections=60"
+    error_message = "The service does not get the number."
+  }
+}

@@ -1,6 +1,7 @@
 package io.twinbox;
 
 import io.twinbox.command.Commands;
+import io.twinbox.serve.CommandSettings;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.SpringApplication;
@@ -9,6 +10,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
 import org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Runs the route sets that {@code TWINBOX_ROUTES} names, until it is told to stop; {@code produce}
@@ -37,6 +39,15 @@ public class TwinboxApplication {
         (GenericApplicationContext starting) ->
             starting.registerBean(
                 SmartInitializingSingleton.class, () -> starting::registerShutdownHook));
+    application.addInitializers(
+        starting -> {
+          ConfigurableEnvironment settings = starting.getEnvironment();
+          if (settings.containsProperty(CommandSettings.IS_COMMAND)) {
+            settings
+                .getPropertySources()
+                .addAfter("commandLineArgs", CommandSettings.ownVariables(settings));
+          }
+        });
     ConfigurableApplicationContext context;
     try {
       context = application.run(args);

@@ -109,7 +109,7 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
       (result.changed || reasonField) && h(ui.Alert, {
         variant: committed && !result.repair ? 'success' : 'info', isInline: true, isLiveRegion: true,
         title: planned && !committed
-          ? `This would ${planned.toLowerCase()}`
+          ? `This would ${planned[0].toLowerCase()}${planned.slice(1)}`
           : summary(operation, result, committed),
       }, !committed && (asks ? 'Nothing has changed yet.' : 'There is nothing to commit.')),
       !brief && !((result.changed || reasonField) && figures(result)) && rows(result),
@@ -138,6 +138,9 @@ export function Outcome({ repair }) {
     }
   }, [outcome.result]);
   const failed = counts.find((row) => row.outcome === 'failed again');
+  if (counts.some((row) => row.run)) {
+    return h('div', { className: 'twinbox-stack', role: 'status' }, counts.map((row) => h('p', { key: row.run }, stateLabel(row.outcome), ' ', row.run)));
+  }
   const variant = failed ? 'danger' : pending ? undefined : counts.some((row) => row.outcome === 'held back') ? 'warning' : 'success';
   return loaded(outcome, () => all > 0 && h(React.Fragment, null,
     h(ui.Progress, { title: 'Outcome', max: all, value: all - pending, variant, label: `${number(all - pending)} of ${number(all)}`, valueText: `${all - pending} of ${all}` }),

@@ -50,7 +50,7 @@ export function Audit() {
           Reason: (row) => row.reason,
           Count: (row) => number(row.changed),
           Ids: (row) => h('code', { className: 'twinbox-ids', title: row.ids }, row.ids),
-          Outcome: (row) => /^call_|box_(replay|republish)$/.test(row.action) && link('audit', { repair: row.repair }, 'Show'),
+          Outcome: (row) => /^call_|^request_run$|box_(replay|republish)$/.test(row.action) && link('audit', { repair: row.repair }, 'Show'),
         }),
         leftOut(result))
       : empty('No repairs yet', 'This page lists who has made a repair or viewed a payload in this database, and why.'))));

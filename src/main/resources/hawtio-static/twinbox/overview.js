@@ -6,6 +6,7 @@ import { ChangedRows, Ledgers } from './ledger.js';
 import { React, h, ui } from './lib.js';
 import { age, errorText, link, loaded, number, plural, stateLabel, utc } from './parts.js';
 import { PauseButton } from './pause.js';
+import { RequestButton } from './request.js';
 
 /** @import {Answer, Row} from './api.js' */
 
@@ -74,8 +75,8 @@ function factItem(fact) {
     fact.error && fact.state !== 'changed' && !isOnHold(fact.state) && errorText(fact.error));
 }
 
-/** @type {(title: string, subtitle: string, facts: Row[], idle: string, pausable?: {part: string, name: string}) => React.ReactNode} */
-function stepCard(title, subtitle, facts, idle, pausable) {
+/** @type {(title: string, subtitle: string, facts: Row[], idle: string, pausable?: {part: string, name: string}, buttons?: React.ReactNode) => React.ReactNode} */
+function stepCard(title, subtitle, facts, idle, pausable, buttons) {
   const health = worst(facts);
   const paused = facts.some((fact) => fact.state === 'paused');
   const shown = facts.filter((fact) => fact.state !== 'running');
@@ -83,7 +84,7 @@ function stepCard(title, subtitle, facts, idle, pausable) {
     h(ui.CardHeader, { actions: { actions: facts.length > 0 && health !== 'ok' && stateLabel(health, paused && health === 'delayed' ? 'paused' : health), hasNoOffset: true } },
       h(ui.CardTitle, { component: 'h2' }, title), h('small', null, subtitle)),
     h(ui.CardBody, null, shown.length ? h('ul', null, shown.map(factItem)) : h('p', { className: 'twinbox-subtle' }, idle)),
-    pausable && h(ui.CardFooter, null, h(PauseButton, { ...pausable, paused })));
+    pausable && h(ui.CardFooter, null, h('div', { className: 'twinbox-row' }, h(PauseButton, { ...pausable, paused }), buttons)));
 }
 
 /** @param {Row[]} facts */
@@ -158,7 +159,8 @@ export function Overview({ overview, others, topics }) {
       !overview.problem && verdict(rows, others, topics),
       h('div', { className: `twinbox-flow ${names('inbox').length > 1 ? 'twinbox-several' : ''}` },
         h('section', null, at('BigQuery').length
-          ? stepCard('BigQuery', [...sources].join(', '), at('BigQuery'), '', { part: 'produce', name: topic })
+          ? stepCard('BigQuery', [...sources].join(', '), at('BigQuery'), '', { part: 'produce', name: topic }, [...sources].map((source) =>
+            h(RequestButton, { key: source, job: 'produce', name: `${topic}/${source}`, label: sources.size > 1 ? `Run ${source} now` : 'Run now' })))
           : stepCard('Services', 'outbox_put', [], 'Events come from their transactions')),
         h('section', null, stepCard('Outbox', 'dispatch', at('outbox'), 'No backlog', { part: 'dispatch', name: topic })),
         h('section', null, stepCard('Pub/Sub', topic, at('Pub/Sub'), 'No known backlog')),
@@ -166,6 +168,7 @@ export function Overview({ overview, others, topics }) {
           ? names('inbox').map((name) => stepCard(name, 'consumer', at('inbox').filter((fact) => fact.name === name), 'Running, no backlog', { part: 'consume', name }))
           : stepCard('Consumers', 'inbox', [], 'None in this database')),
         h('div', { className: 'twinbox-stack' },
+          topic && (sources.size > 0 || names('inbox').length > 0) && h(RequestButton, { job: 'reconcile', name: topic, label: 'Reconcile now' }),
           !overview.problem && at('reconcile').length > 0 && h(Ledgers, { facts: at('reconcile') }),
           rows.some((fact) => fact.state === 'changed') && h(ChangedRows),
           h(ui.Card, { isCompact: true },

@@ -43,7 +43,7 @@ export const eventLink = (id, name = id) => link('events', { for: id }, h('code'
 export const errorText = (text) => h('code', { className: 'twinbox-error' }, text);
 
 /** @type {[RegExp, 'danger' | 'warning' | 'success'][]} */
-const STATUS = [[/^(dead|failed again|needs repair|different|overdue)/, 'danger'], [/^(failing|held back|delayed|failed|nothing compared)/, 'warning'], [/^(applied|published|ok|balanced)$/, 'success']];
+const STATUS = [[/^(dead|failed again|needs repair|different|overdue|interrupted)/, 'danger'], [/^(failing|held back|delayed|failed|nothing compared|expired)/, 'warning'], [/^(applied|published|ok|balanced|succeeded)$/, 'success']];
 
 /** @type {(state: string, text?: string) => ReactNode} */
 export const stateLabel = (state, text = state) => h(ui.Label, { status: STATUS.find(([states]) => states.test(state))?.[1] }, text);

@@ -1,6 +1,6 @@
 - route:
     id: produce-ticks
-    description: Starts the route "produce" on the topic's schedule. Only one process performs each run
+    description: Starts the route "produce" on the topic's schedule, and on request. Only one process performs each run
     precondition: "'{{twinbox.produce.interval}}' == 'schedule'"
     from:
       id: produce-ticks-poll

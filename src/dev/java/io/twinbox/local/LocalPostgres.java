@@ -58,7 +58,8 @@ public final class LocalPostgres implements AutoCloseable {
             .setServerConfig("synchronous_commit", durability)
             .setServerConfig("fsync", durability)
             .setServerConfig("full_page_writes", durability)
-            .setServerConfig("max_connections", "200")
+            .setServerConfig(
+                "max_connections", System.getProperty("local-postgres.connections", "200"))
             .setDataDirectoryCustomizer(Watchdog::watch)
             // Whoever starts the server closes it, after its clients.
             .setRegisterShutdownHook(false);

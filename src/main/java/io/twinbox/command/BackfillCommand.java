@@ -77,6 +77,7 @@ final class BackfillCommand implements Runnable {
       settings.addAll(
           List.of("--twinbox.edition=0.9", "--twinbox.produce.max-events=" + maxEvents));
     }
+    produce.requireDeployedVariables();
     produce.runWith(settings.toArray(String[]::new));
   }
 }

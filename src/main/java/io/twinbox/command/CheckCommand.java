@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import io.twinbox.command.check.ConnectionsCheck;
 import io.twinbox.command.check.DeployedSchedule;
 import io.twinbox.command.check.FolderCheck;
 import io.twinbox.command.check.ProjectCheck;
@@ -137,6 +138,12 @@ final class CheckCommand implements Callable<Integer> {
       }
       mistakes.forEach(out::println);
       passed &= mistakes.isEmpty();
+    }
+    if (passed) {
+      remarks.about(folders.get(0));
+      Folders.project(roots.get(0))
+          .filter(project -> Folders.in(List.of(project)).size() == folders.size())
+          .ifPresent(project -> ConnectionsCheck.check(project).forEach(remarks::warn));
     }
     remarks.aboutProject();
     projectWarnings.forEach(remarks::warn);

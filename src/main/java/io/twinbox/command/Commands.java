@@ -22,6 +22,9 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.errors.UnreachableException;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -112,11 +115,26 @@ public final class Commands {
         line.setOut(new PrintWriter(System.out, true, UTF_8));
         line.setErr(new PrintWriter(System.err, true, UTF_8));
       }
-      return line.execute(arguments);
+      int exitCode = line.execute(arguments);
+      if ((line.getOut().checkError() || System.out.checkError()) && writesToFile()) {
+        System.err.println(
+            "The output is incomplete, because it could not be written. Check whether the disk is full. Any change that the command has committed stays.");
+        return FAILED;
+      }
+      return exitCode;
     } catch (IllegalArgumentException e) {
       // The topic has an invalid operation.
       System.err.println(e.getMessage());
       return WRONG_USAGE;
+    }
+  }
+
+  /** A pipe has no position. Its reader, such as head, may close it early, which is no failure. */
+  private static boolean writesToFile() {
+    try {
+      return new FileOutputStream(FileDescriptor.out).getChannel().position() >= 0;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -132,8 +150,7 @@ public final class Commands {
     line.addSubcommand(new CheckCommand(environment, local));
     line.addSubcommand(new TestCommand(environment, local));
     LocalRunSettings run = new LocalRunSettings(environment, local);
-    ProduceCommand produce =
-        new ProduceCommand(environment, settings -> application.accept(run.addTo(settings)));
+    ProduceCommand produce = new ProduceCommand(environment, run, application);
     line.addSubcommand(produce);
     line.addSubcommand(new BackfillCommand(produce));
     line.addSubcommand(new PreviewCommand(environment, run));

@@ -29,14 +29,27 @@ public final class NightlyReconcile {
   private NightlyReconcile() {}
 
   /**
-   * Runs reconcile if it is due, and blocks until the run ends. The run opens connections outside
-   * the pool. A failure is logged, not thrown.
+   * Runs reconcile if it is due or requested, and blocks until the run ends. The run opens
+   * connections outside the pool. A failure is logged, not thrown.
    */
   public static void runIfDue(Environment folderSettings, DataSource folderPool) {
     String consumer = TopicSettings.reconciledAs(folderSettings);
     try {
-      new Ticks(folderPool, "reconcile", consumer, "", NIGHTLY)
-          .runIfDue(() -> reconcile(folderSettings, folderPool, consumer));
+      boolean isScheduled =
+          folderSettings.getRequiredProperty("twinbox.reconcile.scheduled", Boolean.class);
+      Ticks ticks =
+          new Ticks(
+              folderPool,
+              "reconcile",
+              consumer,
+              "",
+              isScheduled ? NIGHTLY : new Schedule("on-demand"));
+      ticks.runIfRequested(() -> reconcile(folderSettings, folderPool, consumer, isScheduled));
+      ticks.runIfDue(
+          () -> {
+            reconcile(folderSettings, folderPool, consumer, true);
+            return true;
+          });
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
@@ -44,32 +57,23 @@ public final class NightlyReconcile {
     }
   }
 
-  /** Throws after an error, so that the run is tried again like that of a query. */
-  private static boolean reconcile(Environment settings, DataSource pool, String consumer)
+  /** Throws after an error, so that a nightly run is tried again like that of a query. */
+  private static Ticks.Outcome reconcile(
+      Environment settings, DataSource pool, String consumer, boolean isScheduled)
       throws Exception {
     Path dir = TopicSettings.folder(settings);
     Instant deadline = Instant.now().plus(ReconcileProperties.of(settings).timeout());
     try (ReconciledFolder folder = new ReconciledFolder(dir, "twinbox", true, progress -> {})) {
       folder.deadline = deadline;
-      folder.reconcile(settings, null, null, 1, true);
+      folder.reconcile(settings, null, null, 1, isScheduled);
       for (Balance balance : folder.balances) {
         if (balance.result() == Balance.Result.FAILED) {
           throw new IllegalStateException(balance.reason());
         }
       }
-      if (folder.needsRepair()
-          || folder.lacksVerdict()
-          || (folder.readNothing && folder.balances.isEmpty())) {
-        log.warn(
-            "The nightly reconcile of {} {}. For details, run twinbox reconcile {}",
-            consumer,
-            folder.needsRepair() ? "found something to repair" : "has no final result",
-            dir);
-      } else {
-        log.info("The nightly reconcile of {} found nothing to repair.", consumer);
-      }
+      return report(folder, consumer);
     } catch (RuntimeException e) {
-      if (Instant.now().isBefore(deadline)) {
+      if (!isScheduled || Instant.now().isBefore(deadline)) {
         throw e;
       }
       // Do not try again, because the other folders would have to wait as long again.
@@ -87,7 +91,28 @@ public final class NightlyReconcile {
           .query()
           .listOfRows();
       log.warn(FAILED, consumer, TIMED_OUT);
+      return Ticks.Outcome.failed(TIMED_OUT);
     }
-    return true;
+  }
+
+  private static Ticks.Outcome report(ReconciledFolder folder, String consumer) {
+    if (folder.needsRepair()
+        || folder.lacksVerdict()
+        || (folder.readNothing && folder.balances.isEmpty())) {
+      String verdict = folder.needsRepair() ? "found something to repair" : "has no final result";
+      log.warn(
+          "The nightly reconcile of {} {}. For details, run twinbox reconcile {}",
+          consumer,
+          verdict,
+          folder.dir);
+      String summary =
+          "The run %s. For details, see overview or reconcile-results.".formatted(verdict);
+      return folder.needsRepair() ? Ticks.Outcome.failed(summary) : Ticks.Outcome.notFinal(summary);
+    }
+    log.info("The nightly reconcile of {} found nothing to repair.", consumer);
+    return Ticks.Outcome.succeeded(
+        folder.balances.isEmpty()
+            ? "Nothing to repair. No amounts were compared."
+            : "Balanced until %s.".formatted(folder.balances.get(0).until()));
   }
 }

@@ -7,6 +7,7 @@ import io.twinbox.command.cli.Shell;
 import io.twinbox.command.cli.Target;
 import io.twinbox.command.cli.Target.Side;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.SqlState;
 import io.twinbox.operate.Argument;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
@@ -17,6 +18,7 @@ import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,12 +81,14 @@ final class OperationCommand implements Callable<Integer> {
           OptionSpec.builder("--wait")
               .type(Integer.class)
               .arity("0..1")
-              .fallbackValue("60")
+              .fallbackValue(isRequest() ? String.valueOf(Integer.MAX_VALUE) : "60")
               .paramLabel("SECONDS")
               .description(
-                  isPause()
-                      ? "With --yes: wait until all processes have paused (default 60 seconds). Exits with 4 if a process is still working"
-                      : "With --yes: wait for the outcome (default 60 seconds). Exits with 1 if something has failed again, is held back or was skipped, and with 4 if something is still pending")
+                  isRequest()
+                      ? "With --yes: wait for a run that begins after the request (default: until it ends). Exits with 1 if the run has failed, has found something to repair, was interrupted or did not happen, and with 4 if it is pending or its result is not final"
+                      : isPause()
+                          ? "With --yes: wait until all processes have paused (default 60 seconds). Exits with 4 if a process is still working"
+                          : "With --yes: wait for the outcome (default 60 seconds). Exits with 1 if something has failed again, is held back or was skipped, and with 4 if something is still pending")
               .build());
     }
   }
@@ -105,6 +109,10 @@ final class OperationCommand implements Callable<Integer> {
 
   private boolean isPause() {
     return file.name().equals("pause");
+  }
+
+  private boolean isRequest() {
+    return file.name().equals("request-run");
   }
 
   private boolean isErase() {
@@ -168,9 +176,16 @@ final class OperationCommand implements Callable<Integer> {
     }
     List<Map<String, Object>> outcome = List.of();
     if (underWay && seconds != null) {
+      if (isRequest()) {
+        err.printf(
+            "Waiting for the run. It goes on if this command stops, and outcome --repair=%d shows how it has ended.%n",
+            result.repair().number());
+      }
       outcome = await(operations, result.repair().number(), seconds);
       if (json) {
         result.rows().get(0).put("outcome", outcome);
+      } else if (isRequest()) {
+        outcome.forEach(row -> out.printf("%s: %s%n", row.get("outcome"), row.get("run")));
       } else {
         out.println();
         Table.print(out, outcome);
@@ -190,7 +205,8 @@ final class OperationCommand implements Callable<Integer> {
     }
     if (underWay && (seconds == null || has(outcome, "pending"))) {
       err.printf(
-          "To see the outcome of this repair, run: %s outcome --repair=%d%s%n",
+          "To see the outcome of this %s, run: %s outcome --repair=%d%s%n",
+          isRequest() ? "request" : "repair",
           Shell.program(environment),
           result.repair().number(),
           databases.hasSeparateInbox() ? " --database=" + side : "");
@@ -216,10 +232,11 @@ final class OperationCommand implements Callable<Integer> {
     if (pause != null) {
       return pause.report() ? 0 : NOT_FINAL;
     }
-    if (has(outcome, "failed again") || result.skipped()) {
+    if (has(outcome, "failed again", "failed", "expired", "cancelled", "interrupted")
+        || result.skipped()) {
       return 1;
     }
-    if (has(outcome, "pending")) {
+    if (has(outcome, "pending", "not final")) {
       return NOT_FINAL;
     }
     return has(outcome, "held back") ? 1 : 0;
@@ -333,18 +350,28 @@ final class OperationCommand implements Callable<Integer> {
       throws InterruptedException {
     SqlFile outcome = SqlFile.named("outcome", SqlFile.readAll("operation", environment));
     Instant end = Instant.now().plusSeconds(seconds);
+    Instant readAt = Instant.now();
     while (true) {
-      List<Map<String, Object>> rows =
-          operations.run(outcome, Map.of("repair", Long.toString(repair)), WHO, false).rows();
-      if (!has(rows, "pending") || !Instant.now().isBefore(end)) {
-        return rows;
+      try {
+        List<Map<String, Object>> rows =
+            operations.run(outcome, Map.of("repair", Long.toString(repair)), WHO, false).rows();
+        readAt = Instant.now();
+        if (!has(rows, "pending") || !readAt.isBefore(end)) {
+          return rows;
+        }
+      } catch (RuntimeException e) {
+        // The work goes on after a brief outage of the database, so keep waiting for it.
+        Instant now = Instant.now();
+        if (!SqlState.isTransient(e) || now.isAfter(end) || now.isAfter(readAt.plusSeconds(300))) {
+          throw e;
+        }
       }
       Thread.sleep(500);
     }
   }
 
-  private static boolean has(List<Map<String, Object>> outcome, String name) {
-    return outcome.stream().anyMatch(row -> name.equals(row.get("outcome")));
+  private static boolean has(List<Map<String, Object>> outcome, String... names) {
+    return outcome.stream().anyMatch(row -> Arrays.asList(names).contains(row.get("outcome")));
   }
 
   private String argument(ParseResult given, SqlFile.Field field) {

@@ -16,6 +16,7 @@ import io.twinbox.produce.EventLimit;
 import io.twinbox.produce.Pages;
 import io.twinbox.produce.RangeQuery;
 import io.twinbox.produce.Tally;
+import io.twinbox.serve.CommandSettings;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,7 +51,7 @@ import picocli.CommandLine.Spec;
         "Exits with 1 if the run would fail, for example because of twinbox.produce.max-events.")
 final class PreviewCommand implements Callable<Integer> {
 
-  private final Environment environment;
+  private Environment environment;
   private final LocalRunSettings run;
 
   @Spec private CommandSpec spec;
@@ -80,6 +81,10 @@ final class PreviewCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, SQLException {
+    CommandSettings.missingVariables(environment, "query.sql", "twinbox.produce.lookback").stream()
+        .filter(missing -> !run.isInUse())
+        .forEach(missing -> spec.commandLine().getErr().println("warning: " + missing));
+    environment = CommandSettings.withOwnVariables(environment);
     validate();
     Environment settings = TopicSettings.with(environment, run.bigQuery());
     MapSqlParameterSource parameters =

@@ -1,7 +1,12 @@
 package io.twinbox.command;
 
+import io.twinbox.command.cli.LocalRunSettings;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.serve.CommandSettings;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
@@ -11,8 +16,11 @@ import picocli.CommandLine.Command;
     name = "produce",
     description =
         "Runs the topic's query now, whatever its schedule is, and reads the new rows into the outbox.",
-    footer = "Exits with 1 if the run fails, or if produce is paused.")
-record ProduceCommand(Environment environment, Consumer<String[]> application) implements Runnable {
+    footer =
+        "Exits with 1 if the run fails, or if produce is paused. It uses the files and settings on this computer. Under serve, prefer request-run.")
+record ProduceCommand(
+    Environment environment, LocalRunSettings localRun, Consumer<String[]> application)
+    implements Runnable {
 
   @Override
   public void run() {
@@ -22,7 +30,16 @@ record ProduceCommand(Environment environment, Consumer<String[]> application) i
           "Found no query.sql for the topic %s. Run this in the folder that has the query."
               .formatted(topic));
     }
+    requireDeployedVariables(
+        "twinbox.produce.lookback", "twinbox.produce.from", "twinbox.produce.max-events");
     runWith("--produce.on-request=true");
+  }
+
+  void requireDeployedVariables(String... alsoRead) {
+    List<Finding> missing = CommandSettings.missingVariables(environment, "query.sql", alsoRead);
+    if (!missing.isEmpty() && !localRun.isInUse()) {
+      throw new StartupException(missing);
+    }
   }
 
   void runWith(String... settings) {
@@ -34,8 +51,10 @@ record ProduceCommand(Environment environment, Consumer<String[]> application) i
         Stream.of(
             // Start no web server, because another local process may be using the port.
             "--spring.main.web-application-type=none",
+            "--" + CommandSettings.IS_COMMAND + "=true",
             "--twinbox.routes=produce",
             "--twinbox.produce.interval=");
-    application.accept(Stream.concat(once, Stream.of(settings)).toArray(String[]::new));
+    application.accept(
+        localRun.addTo(Stream.concat(once, Stream.of(settings)).toArray(String[]::new)));
   }
 }

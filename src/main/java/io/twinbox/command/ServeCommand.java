@@ -9,7 +9,9 @@ import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
+import io.twinbox.files.Snapshot;
 import io.twinbox.produce.TopicQuery;
+import io.twinbox.serve.Connections;
 import io.twinbox.serve.ProjectService;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +55,7 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--connections",
       paramLabel = "NUMBER",
-      defaultValue = "45",
+      defaultValue = "" + Connections.DEFAULT,
       description =
           "The maximum number of database connections that this process opens (default: ${DEFAULT-VALUE})")
   private int connections;
@@ -66,9 +68,14 @@ final class ServeCommand implements Callable<Integer> {
     requireProject();
     // Keep Hikari from testing a connection before each poll, which doubles the idle transactions.
     System.getProperties().putIfAbsent("com.zaxxer.hikari.aliveBypassWindowMs", "6000");
-    try (ProjectService service = new ProjectService(project, without, System.getenv(), options)) {
+    try (Snapshot files = Snapshot.take(project);
+        ProjectService service = new ProjectService(project, without, System.getenv(), options)) {
       StartupException.throwIfAny(mistakes(service.settings()));
+      service
+          .warnings()
+          .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
       service.load(connections);
+      files.requireUnchanged();
       // Add the shutdown hook only after loading. Until then, a signal may end the process at once.
       Runtime.getRuntime().addShutdownHook(new Thread(service::close));
       service.start(NightlyReconcile::runIfDue);

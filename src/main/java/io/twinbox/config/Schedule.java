@@ -9,9 +9,11 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.support.CronExpression;
@@ -114,6 +116,30 @@ public final class Schedule {
 
   public ZoneId zone() {
     return zone;
+  }
+
+  /**
+   * Returns whether a step is longer than its field, such as 90 minutes. Cron ignores the excess.
+   */
+  public boolean hasOverlongStep() {
+    List<Integer> lengths = List.of(60, 24, 31, 12);
+    String[] fields = cron.split(" ", -1);
+    return IntStream.range(0, lengths.size())
+        .anyMatch(
+            i ->
+                Pattern.compile("/(\\d+)")
+                    .matcher(fields[i])
+                    .results()
+                    .anyMatch(step -> Integer.parseInt(step.group(1)) > lengths.get(i)));
+  }
+
+  /** Returns whether one of the schedule's months has none of its days, such as the 31st. */
+  public boolean skipsShortMonths() {
+    CronExpression months = CronExpression.parse("0 0 0 1 %s *".formatted(cron.split(" ", -1)[3]));
+    return Stream.iterate(LocalDateTime.ofInstant(CHECKED_FROM, zone), months::next)
+        .skip(1)
+        .limit(12)
+        .anyMatch(first -> !expression.next(first.minusSeconds(1)).isBefore(first.plusMonths(1)));
   }
 
   /** Returns whether there are days without a run. */

@@ -102,6 +102,10 @@ public final class Secrets extends DefaultPropertiesParser {
     return (Secrets) ((PropertiesComponent) camel.getPropertiesComponent()).getPropertiesParser();
   }
 
+  public static boolean isSecretName(String name) {
+    return SECRET_NAME.matcher(name).find();
+  }
+
   public static String withoutLineBreak(String value) {
     return CharMatcher.anyOf("\r\n").trimTrailingFrom(value);
   }
@@ -210,7 +214,7 @@ public final class Secrets extends DefaultPropertiesParser {
   private String mask(String setting, String name, String value) {
     String text = unchanged.contains(setting) ? value : withoutLineBreak(value);
     String names = setting + " " + name;
-    values.put(names, new Value(setting, text, SECRET_NAME.matcher(names).find()));
+    values.put(names, new Value(setting, text, isSecretName(names)));
     return refersToSettings(text)
         ? text
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);

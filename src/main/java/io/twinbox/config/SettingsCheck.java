@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -115,7 +116,7 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
     if (Edition.requiresSettings(environment) && routeSets.contains("consume")) {
       Edition.missingRepeatCall(environment).ifPresent(findings::add);
     }
-    checkDatabase(findings);
+    checkUrl("spring.datasource.url", setting("spring.datasource.url")).ifPresent(findings::add);
     if (findings.isEmpty()) {
       checkCredentials(routeSets, findings);
     }
@@ -139,15 +140,14 @@ public class SettingsCheck implements BeanFactoryPostProcessor, EnvironmentAware
   }
 
   /** The URL may carry a password, and the driver shows whole what it cannot read. */
-  private void checkDatabase(List<Finding> findings) {
-    String url = setting("spring.datasource.url");
-    if (!url.isBlank()
-        && (!JDBC_URL.matcher(url).matches() || Driver.parseURL(url, new Properties()) == null)) {
-      findings.add(
-          new Finding(
-              "SPRING_DATASOURCE_URL is not a valid PostgreSQL URL",
-              "Write jdbc:postgresql://HOST:5432/DATABASE, without user and password."));
-    }
+  public static Optional<Finding> checkUrl(String setting, String url) {
+    return url.isBlank()
+            || (JDBC_URL.matcher(url).matches() && Driver.parseURL(url, new Properties()) != null)
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                SettingNames.variable(setting) + " is not a valid PostgreSQL URL",
+                "Write jdbc:postgresql://HOST:5432/DATABASE, without user and password."));
   }
 
   /** Google's clients would try for minutes, while the process looks alive. */

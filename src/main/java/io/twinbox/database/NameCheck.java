@@ -8,9 +8,9 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.config.TwinboxProperties;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Snapshot;
 import io.twinbox.files.SqlText;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +114,7 @@ public class NameCheck {
 
   private static String query(Environment settings) {
     Path file = TopicSettings.folder(settings).resolve(QUERY);
-    return Files.exists(file) ? new QueryText(file, settings).toString() : "";
+    return Snapshot.exists(file) ? new QueryText(file, settings).toString() : "";
   }
 
   private static String hash(String query) {

@@ -3,33 +3,58 @@ package io.twinbox.database;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.twinbox.config.Schedule;
+import io.twinbox.errors.Causes;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Runs a job in only one process at each scheduled time, by taking a lease in a table. Unlike an
- * advisory lock, a lease occupies no pool connection, and survives a restart of PostgreSQL.
+ * Runs a job in only one process at each scheduled time or request, by taking a lease in a table.
+ * Unlike an advisory lock, a lease occupies no pool connection, and survives a restart of
+ * PostgreSQL.
  */
 public final class Ticks {
+
+  /** How a run has ended, in the words that the operation outcome shows. */
+  public record Outcome(String state, String summary) {
+    public static Outcome succeeded(String summary) {
+      return new Outcome("succeeded", summary);
+    }
+
+    public static Outcome notFinal(String summary) {
+      return new Outcome("not final", summary);
+    }
+
+    public static Outcome failed(String summary) {
+      return new Outcome("failed", summary);
+    }
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(Ticks.class);
 
   private record Row(Instant now, Instant dueAt, Instant ranAt) {}
 
   private final JdbcClient jdbc;
   private final Schedule schedule;
+  private final String folder;
   private final Map<String, String> key;
 
   public Ticks(DataSource database, String job, String name, String source, Schedule schedule) {
     this.jdbc = JdbcClient.create(database);
     this.schedule = schedule;
+    this.folder = source.isEmpty() ? name : name + "/" + source;
     this.key = Map.of("job", job, "name", name, "source", source, "schedule", schedule.toString());
   }
 
@@ -58,33 +83,65 @@ public final class Ticks {
    * Runs the job if it is due. If the job throws, that counts as a failed attempt. If it returns
    * false, it stays due, and no attempt is counted.
    */
-  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
   public void runIfDue(Callable<Boolean> job) throws Exception {
     Instant now = report();
     String next = now == null ? null : schedule.next(now).toString();
     if (next == null || statement("claim").param("next", next).update() == 0) {
       return;
     }
+    boolean done = whileRenewing(UUID.randomUUID(), job);
+    statement("release").param("done", done).param("next", next).update();
+  }
+
+  /** Runs the job once for all waiting requests. A failure is reported to them, and not retried. */
+  public void runIfRequested(Callable<Outcome> job) {
+    UUID run = UUID.randomUUID();
+    List<String> previousLease =
+        statement("take-requests").param("run", run).query(String.class).list();
+    if (previousLease.isEmpty()) {
+      return;
+    }
+    log.info("Running {} of {} on request", key.get("job"), folder);
+    Outcome outcome;
+    try {
+      outcome = whileRenewing(run, job);
+    } catch (Exception e) {
+      outcome = Outcome.failed(Causes.describe(e));
+      log.warn("The requested {} of {} failed: {}", key.get("job"), folder, outcome.summary);
+    }
+    statement("finish-requests")
+        .param("run", run)
+        .param("outcome", outcome.state)
+        .param("summary", outcome.summary)
+        .param("previous_lease", previousLease.get(0))
+        .update();
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The task ends with its executor.
+  private <T> T whileRenewing(UUID run, Callable<T> job) throws Exception {
     ScheduledExecutorService lease =
         Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("lease-"));
     try {
-      lease.scheduleWithFixedDelay(this::renew, 10, 10, SECONDS);
-      boolean done = job.call();
-      statement("release").param("done", done).param("next", next).update();
+      lease.scheduleWithFixedDelay(() -> renew(run), 10, 10, SECONDS);
+      return job.call();
     } finally {
+      // Wait for a renewal that is under way, because it would undo the release.
       lease.shutdown();
+      lease.awaitTermination(1, TimeUnit.MINUTES);
     }
   }
 
-  private void renew() {
+  private void renew(UUID run) {
     try {
-      statement("renew").update();
+      statement("renew").param("run", run).update();
     } catch (DataAccessException e) {
-      LoggerFactory.getLogger(Ticks.class).debug("Could not renew the lease of {}", key, e);
+      log.debug("Could not renew the lease of {}", key, e);
     }
   }
 
   private JdbcClient.StatementSpec statement(String name) {
-    return jdbc.sql(SqlResources.read("sql/ticks/" + name + ".sql")).params(key);
+    return jdbc.sql(SqlResources.read("sql/ticks/" + name + ".sql"))
+        .params(key)
+        .param("folder", folder);
   }
 }

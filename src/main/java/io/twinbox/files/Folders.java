@@ -1,8 +1,6 @@
 package io.twinbox.files;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -15,7 +13,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** Finds a project's topic and consumer folders, and the files in them. */
 public final class Folders {
@@ -33,8 +30,11 @@ public final class Folders {
   private static final String OWN_FILES =
       "{topic.properties,query.sql,*.camel.y*ml,*.operation.sql,*.metric.sql}";
 
-  /** Build output folders, which are skipped because they may contain a copy of the project. */
-  private static final Set<String> GENERATED = Set.of("build", "node_modules", "target");
+  /**
+   * Folders that tools generate, which are skipped because they may contain a copy of the project.
+   */
+  private static final Set<String> GENERATED =
+      Set.of("build", "lost+found", "node_modules", "target");
 
   private Folders() {}
 
@@ -61,7 +61,7 @@ public final class Folders {
       folders.add(dir);
     }
     for (Path child : list(dir, "[!.]*")) {
-      if (!Files.isDirectory(child) || GENERATED.contains(name(child)) && !hasOwnFiles(child)) {
+      if (!Files.isDirectory(child) || isGenerated(child)) {
         continue;
       }
       if (!Files.isSymbolicLink(child)) {
@@ -95,15 +95,15 @@ public final class Folders {
   }
 
   public static boolean hasHandler(Path dir) {
-    return Files.exists(dir.resolve("handle.camel.yaml"));
+    return Snapshot.exists(dir.resolve("handle.camel.yaml"));
   }
 
   public static boolean hasCall(Path dir) {
-    return Files.exists(dir.resolve("call.camel.yaml"));
+    return Snapshot.exists(dir.resolve("call.camel.yaml"));
   }
 
   public static boolean hasQuery(Path dir) {
-    return Files.exists(dir.resolve("query.sql"));
+    return Snapshot.exists(dir.resolve("query.sql"));
   }
 
   public static List<String> totals(Path dir) {
@@ -111,6 +111,10 @@ public final class Folders {
         .map(file -> name(file).replaceFirst("\\.totals\\.\\w+\\.sql$", ""))
         .distinct()
         .toList();
+  }
+
+  static boolean isGenerated(Path dir) {
+    return GENERATED.contains(name(dir)) && !hasOwnFiles(dir);
   }
 
   private static boolean hasOwnFiles(Path dir) {
@@ -157,17 +161,12 @@ public final class Folders {
 
   /** Lists the entries that match a glob, sorted by name. A missing folder has no entries. */
   public static List<Path> list(Path dir, String glob) {
-    if (!Files.isDirectory(dir) || !Files.isReadable(dir)) {
-      return List.of();
-    }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(dir, glob)) {
-      return StreamSupport.stream(files.spliterator(), false)
-          .filter(file -> !SIDECAR_FILE.matcher(name(file)).matches())
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Snapshot.list(dir).stream()
+        .filter(dir.getFileSystem().getPathMatcher("glob:" + glob)::matches)
+        .filter(name -> !SIDECAR_FILE.matcher(name.toString()).matches())
+        .map(dir::resolve)
+        .sorted()
+        .toList();
   }
 
   public static Path above(Path dir) {

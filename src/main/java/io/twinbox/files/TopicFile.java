@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -33,15 +32,19 @@ public final class TopicFile {
    * {@link StartupException} if the file is missing or not UTF-8.
    */
   public static String read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = Snapshot.open(file)) {
       return read(file.toString(), in);
     } catch (NoSuchFileException e) {
       throw new StartupException(
           file, 1, "the file does not exist", "Create it or correct its name.");
     } catch (IOException e) {
-      throw new StartupException(
-          file, 1, "the file cannot be read (%s)".formatted(e), "Make it readable.");
+      throw unreadable(file, e);
     }
+  }
+
+  static StartupException unreadable(Path file, IOException e) {
+    return new StartupException(
+        file, 1, "the file cannot be read (%s)".formatted(e), "Make it readable.");
   }
 
   public static String read(String file, InputStream in) throws IOException {
@@ -59,7 +62,7 @@ public final class TopicFile {
 
   /** Returns a file's first 4 MB as Latin-1, which is enough to recognise the kind of file. */
   public static String beginning(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = Snapshot.open(file)) {
       return new String(in.readNBytes(4_000_000), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

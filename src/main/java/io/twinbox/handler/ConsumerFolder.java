@@ -6,11 +6,11 @@ import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.NumericSimpleLanguage;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class ConsumerFolder {
     for (RouteFile kind : RouteFile.values()) {
       Path file = dir.resolve(kind.fileName);
       try {
-        if (kind == RouteFile.HANDLE || Files.exists(file)) {
+        if (kind == RouteFile.HANDLE || Snapshot.exists(file)) {
           parts.put(
               kind, ReachableRoutes.of(kind, ParsedFile.parse(camel, file), further.parsed, camel));
         }

@@ -5,10 +5,14 @@ import io.twinbox.config.Secrets;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.UriPath;
+import io.twinbox.files.Snapshot;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.VariableNames;
 import io.twinbox.handler.request.HttpSteps;
-import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.component.jackson.JacksonDataFormat;
@@ -26,6 +30,7 @@ import org.apache.camel.spi.Registry;
 import org.apache.camel.spi.Resource;
 import org.apache.camel.spi.ResourceResolver;
 import org.apache.camel.support.DefaultRegistry;
+import org.apache.camel.support.ResourceSupport;
 import org.apache.camel.support.SimpleRegistry;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -101,9 +106,36 @@ public final class TopicCamel {
     @Override
     public Resource createResource(String location, String escaped) {
       String path = UriPath.unescape(escaped);
-      boolean exists = new File(path).exists();
-      return super.createResource(
-          location, exists ? path.replace("%", "%25").replace("+", "%2B") : escaped);
+      Path file = Path.of(path);
+      Resource onDisk =
+          super.createResource(
+              location,
+              Snapshot.exists(file) ? path.replace("%", "%25").replace("+", "%2B") : escaped);
+      return Snapshot.covers(file) ? new KeptFile(location, onDisk.getURI()) : onDisk;
+    }
+  }
+
+  private static final class KeptFile extends ResourceSupport {
+    private final URI file;
+
+    KeptFile(String location, URI file) {
+      super("file", location);
+      this.file = file;
+    }
+
+    @Override
+    public boolean exists() {
+      return Snapshot.exists(Path.of(file));
+    }
+
+    @Override
+    public URI getURI() {
+      return file;
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+      return Snapshot.open(Path.of(file));
     }
   }
 }

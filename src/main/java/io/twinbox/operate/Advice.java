@@ -13,7 +13,7 @@ public final class Advice {
 
   private Advice() {}
 
-  /** Replaces the columns advice_cause, advice_folder and advice_pair, if the row has them. */
+  /** Replaces the columns whose names begin with advice_, if the row has them. */
   static void addTo(Map<String, Object> row, String topic) {
     if (!(row.get("advice_cause") instanceof String cause)) {
       return;
@@ -27,9 +27,30 @@ public final class Advice {
       selection = "--topic=%s --source=%s".formatted(quote(topic), quote(source));
     }
     String pair = quote(String.valueOf(row.get("advice_pair")));
+    String served = String.valueOf(row.get("advice_served"));
+    String request = "twinbox request-run --job=%s %s --reason=WHY --yes --wait";
+    String produce =
+        served.contains("produce")
+            ? request.formatted("produce", selection)
+            : "twinbox produce " + selection;
+    String reconcile =
+        served.contains("reconcile")
+            ? request.formatted("reconcile", "--name=" + quote(folder))
+            : "twinbox reconcile %s --scheduled".formatted(selection);
     Map<String, String> values =
         Map.of(
-            "selection", selection, "topic", quote(topic), "folder", quote(folder), "pair", pair);
+            "selection",
+            selection,
+            "topic",
+            quote(topic),
+            "folder",
+            quote(folder),
+            "pair",
+            pair,
+            "produce",
+            produce,
+            "reconcile",
+            reconcile);
     String key = cause.replace(' ', '-');
     String text =
         PLACEHOLDER

@@ -3,6 +3,7 @@ package io.twinbox.operate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.twinbox.config.Edition;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.SqlState;
 import java.util.Collection;
@@ -44,6 +45,8 @@ public class Console {
             environment.getProperty("topic.name", ""),
             "consumer",
             environment.getProperty("twinbox.consumer", ""),
+            "takesRequests",
+            Edition.hasOwnVariables(environment),
             "viewOnly",
             Viewer.isCurrentUser(),
             "showPayloads",

@@ -16,7 +16,9 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Runs the route `produce` at the times set in {@code twinbox.produce.schedule}. */
+/**
+ * Runs the route `produce` at the times set in {@code twinbox.produce.schedule}, and on request.
+ */
 @Component("produceTicks")
 @ConditionalOnRouteSet({"produce", "maintain"})
 public class ProduceTicks {
@@ -49,6 +51,8 @@ public class ProduceTicks {
   }
 
   public void runIfDue(ProducerTemplate camel, Pause pause) throws Exception {
+    ticks.runIfRequested(
+        () -> Ticks.Outcome.succeeded(camel.requestBody("direct:produce", null, String.class)));
     ticks.runIfDue(
         () -> {
           try {

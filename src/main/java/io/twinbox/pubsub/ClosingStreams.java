@@ -22,9 +22,10 @@ public final class ClosingStreams implements ClientInterceptor {
 
   /**
    * If no stream has closed for this long, the subscriber has recovered: Google's client reconnects
-   * within 10 seconds, so a stream must have stayed open.
+   * within 10 seconds, and gives up on a silent server in less than a minute, so a stream must have
+   * stayed open.
    */
-  private static final long RECOVERED_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long RECOVERED_NANOS = Duration.ofSeconds(60).toNanos();
 
   private final Ticker clock;
   private int closes;

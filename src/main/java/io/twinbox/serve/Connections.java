@@ -1,24 +1,36 @@
 package io.twinbox.serve;
 
 import com.google.common.collect.Maps;
+import io.twinbox.database.SqlResources;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
  * Divides the allowed database connections among topics and consumers. Each has its own pool, so a
  * busy or blocked consumer cannot take the connections of another.
  */
-final class Connections {
+public final class Connections {
+
+  public static final int DEFAULT = 45;
 
   static final String POOL_SIZE = "spring.datasource.hikari.maximum-pool-size";
 
   /** Connections reserved outside the pools for nightly reconcile jobs, which run one at a time. */
   private static final int FOR_RECONCILE = 2;
+
+  /** Connections that the server should have left for applications and commands. */
+  private static final int FOR_OTHERS = 10;
 
   private static final Set<String> WORKING = Set.of("produce", "dispatch", "consume");
 
@@ -32,9 +44,7 @@ final class Connections {
       int limit, Map<Folder, List<String>> routes, ToIntFunction<Folder> wanted) {
     Map<Folder, Integer> sizes =
         new LinkedHashMap<>(Maps.transformValues(routes, Connections::minimum));
-    boolean reconciles =
-        routes.values().stream().anyMatch(sets -> sets.contains(RouteSets.RECONCILE));
-    int needed = sizes.values().stream().reduce(reconciles ? FOR_RECONCILE : 0, Integer::sum);
+    int needed = needed(routes);
     if (needed > limit) {
       throw new StartupException(
           "This project needs at least %d database connections, but --connections is %d"
@@ -52,6 +62,42 @@ final class Connections {
           .ifPresent(folder -> sizes.merge(folder, 1, Integer::sum));
     }
     return sizes;
+  }
+
+  /** Returns the fewest connections with which a project can be served. */
+  public static int needed(Path project, List<String> without) {
+    List<Folder> folders = Folders.in(List.of(project)).stream().map(Folder::readNames).toList();
+    return needed(RouteSets.without(without, project, folders));
+  }
+
+  private static int needed(Map<Folder, List<String>> routes) {
+    boolean reconciles =
+        routes.values().stream().anyMatch(sets -> sets.contains(RouteSets.RECONCILE));
+    return routes.values().stream().mapToInt(Connections::minimum).sum()
+        + (reconciles ? FOR_RECONCILE : 0);
+  }
+
+  static void warnIfScarce(Collection<ConfigurableApplicationContext> folders) {
+    int most =
+        FOR_RECONCILE
+            + folders.stream()
+                .mapToInt(it -> it.getEnvironment().getRequiredProperty(POOL_SIZE, Integer.class))
+                .sum();
+    int allowed =
+        folders
+            .iterator()
+            .next()
+            .getBean(JdbcClient.class)
+            .sql(SqlResources.read("sql/startup/connection-limit.sql"))
+            .query(Integer.class)
+            .single();
+    if (most + FOR_OTHERS > allowed) {
+      LoggerFactory.getLogger("io.twinbox.serve")
+          .warn(
+              "The database allows {} connections, and a backlog makes this service open up to {}, which can lock your applications out. Lower --connections, or raise the database's limit.",
+              allowed,
+              most);
+    }
   }
 
   /**

@@ -4,7 +4,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import java.nio.file.Files;
+import io.twinbox.files.Snapshot;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,8 +27,21 @@ public record Folder(Path dir, String topic, String subscription, String consume
     }
   }
 
+  /** Reads a folder on a computer that may lack the variables which its names refer to. */
+  static Folder readNames(Path dir) {
+    return of(TopicSettings.read(dir, Map.of()));
+  }
+
+  static Folder of(Environment settings) {
+    return new Folder(
+        TopicSettings.folder(settings),
+        settings.resolvePlaceholders("${topic.name:}"),
+        settings.resolvePlaceholders("${subscription.name:}"),
+        settings.resolvePlaceholders("${twinbox.consumer:}"));
+  }
+
   public boolean has(String file) {
-    return Files.exists(dir.resolve(file));
+    return Snapshot.exists(dir.resolve(file));
   }
 
   public boolean isConsumer() {

@@ -110,8 +110,8 @@ final class FolderSettings {
     return environment;
   }
 
-  /** Returns a folder's settings from environment variables and the command line only. */
-  ConfigurableEnvironment withoutFiles(Folder folder) {
+  /** Returns the variables that are for this folder only, without their prefix. */
+  Map<String, Object> ownVariables(Folder folder) {
     Map<String, Object> own = new HashMap<>();
     variables.forEach(
         (name, value) -> {
@@ -119,10 +119,15 @@ final class FolderSettings {
             own.put(name.substring(folder.prefix().length()), value);
           }
         });
+    return own;
+  }
+
+  /** Returns a folder's settings from environment variables and the command line only. */
+  ConfigurableEnvironment withoutFiles(Folder folder) {
     ConfigurableEnvironment environment = shared();
     environment
         .getPropertySources()
-        .addFirst(new SystemEnvironmentPropertySource(Edition.OWN_VARIABLES, own));
+        .addFirst(new SystemEnvironmentPropertySource(Edition.OWN_VARIABLES, ownVariables(folder)));
     return environment;
   }
 
@@ -191,7 +196,7 @@ final class FolderSettings {
             .equals(ofCommands.resolvePlaceholders(reference))) {
           findings.add(
               new Finding(
-                  "A variable with a prefix changes %s of %s, but commands such as produce and backfill would not see that"
+                  "A variable with a prefix changes %s of %s, but pods and some commands would not see that"
                       .formatted(name, folder.dir()),
                   "Write %s=${%s} in the folder's topic.properties."
                       .formatted(name, folder.prefix() + SettingNames.variable(name))));

@@ -2,6 +2,7 @@ package io.twinbox.serve;
 
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,7 @@ public final class ProjectService implements AutoCloseable {
   private static final int SECONDS_BETWEEN_JOBS = 30;
 
   private final Path project;
+  private final Map<String, String> variables;
   private final FolderSettings settings;
   private final Map<Folder, List<String>> routes;
   private final Twinboxes twinboxes;
@@ -45,6 +48,7 @@ public final class ProjectService implements AutoCloseable {
       Map<String, String> variables,
       Map<String, String> options) {
     this.project = project;
+    this.variables = variables;
     List<Folder> folders =
         Folders.in(List.of(project)).stream().map(dir -> Folder.read(dir, options)).toList();
     settings = new FolderSettings(folders, variables, options);
@@ -58,6 +62,14 @@ public final class ProjectService implements AutoCloseable {
 
   public List<ConfigurableEnvironment> settings() {
     return routes.keySet().stream().map(settings::of).toList();
+  }
+
+  public List<Finding> warnings() {
+    return Stream.concat(
+            StartWarnings.ofVariables(variables),
+            settings().stream().flatMap(StartWarnings::ofFolder))
+        .distinct()
+        .toList();
   }
 
   /** Migrates the database and builds the routes of every folder, without starting them. */
@@ -106,6 +118,11 @@ public final class ProjectService implements AutoCloseable {
 
   public void start(BiConsumer<Environment, DataSource> reconcileIfDue) {
     twinboxes.start();
+    Runnable offer = () -> OfferedJobs.record(twinboxes.running(), routes);
+    offer.run();
+    // A heartbeat loses its offer if it is created again, as after a restore.
+    repeat("Offering to take requests", offer);
+    Connections.warnIfScarce(twinboxes.running().values());
     repeat("Reading the overview", this::sample);
     repeat(
         "The nightly reconcile",
@@ -114,10 +131,9 @@ public final class ProjectService implements AutoCloseable {
                 .running()
                 .forEach(
                     (folder, context) -> {
-                      Environment own = context.getEnvironment();
-                      if (routes.get(folder).contains(RouteSets.RECONCILE)
-                          && own.getRequiredProperty(SCHEDULED, Boolean.class)) {
-                        reconcileIfDue.accept(own, context.getBean(DataSource.class));
+                      if (routes.get(folder).contains(RouteSets.RECONCILE)) {
+                        reconcileIfDue.accept(
+                            context.getEnvironment(), context.getBean(DataSource.class));
                       }
                     }));
     log.info(

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.cli.Databases;
@@ -205,7 +206,8 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
     jdbc.update(run, "2 hours");
 
     assertThat(commit("restore")).isOne();
-    assertThat(err.toString()).contains("produce has yet to read the lost rows of orders");
+    assertThat(err.toString())
+        .contains("produce has yet to read the lost rows of orders", "has run since the backup");
     assertThat(count("twinbox_hold")).isOne();
 
     jdbc.execute("UPDATE produce_run SET started_at = now() - interval '30 days'");

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.config.TopicSettings;
@@ -90,6 +91,7 @@ class SchedulesTest extends TotalsTestBase {
   void theNightlyReconcileRunsOnceAndIsRetriedAfterADatabaseOutage() {
     row("C-1", "EUR", "1", "1", daysAgo(3));
     runConsumerSince(daysAgo(10));
+    settings.put("twinbox.reconcile.scheduled", true);
     Environment folder = TopicSettings.read(topicDir, settings);
     NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
 
@@ -147,6 +149,7 @@ class SchedulesTest extends TotalsTestBase {
     row("C-1", "EUR", "1", null, daysAgo(1));
     assertThat(produce(RARELY)).isZero();
     row("late", "EUR", "1", null, daysAgo(3));
+    settings.put("twinbox.reconcile.scheduled", true);
     Environment folder = TopicSettings.read(topicDir, settings);
     NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
     jdbc.execute(MISS_TICK);

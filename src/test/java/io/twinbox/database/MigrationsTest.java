@@ -60,13 +60,43 @@ class MigrationsTest extends TwinboxTest {
     assertThat(count("twinbox.pubsub_outbox")).isZero();
   }
 
+  @Test
+  void aNewSchemaThatIsNamedAfterTheUserDoesNotGetASecondInstallation() {
+    jdbc.execute("CREATE SCHEMA postgres");
+
+    assertThatThrownBy(() -> start("maintain", "spring.flyway.enabled=true"))
+        .rootCause()
+        .hasMessageContainingAll(
+            "in the schema public", "in the schema postgres", "?currentSchema=public,postgres");
+
+    assertThat(count("pg_tables WHERE schemaname = 'postgres'")).isZero();
+    Migrations.refuseSecondInstallation(flyway("?currentSchema=public,postgres"));
+    assertThatThrownBy(() -> Migrations.refuseSecondInstallation(flyway("?currentSchema=postgres")))
+        .hasMessageContaining("not named after a database user");
+    jdbc.execute("CREATE SCHEMA second");
+    Migrations.refuseSecondInstallation(flyway("?currentSchema=second"));
+  }
+
+  @Test
+  void aUserWhoDoesNotSeeTheInstallationDoesNotCreateAnotherInTheDefaultSchema() {
+    jdbc.execute("ALTER SCHEMA public RENAME TO twinbox; CREATE SCHEMA public");
+
+    assertThatThrownBy(() -> Migrations.refuseSecondInstallation(flyway("")))
+        .hasMessageContaining("?currentSchema=twinbox,public");
+
+    Migrations.refuseSecondInstallation(flyway("?currentSchema=public"));
+  }
+
   private void migrate(String schemas) {
-    Migrations.migrate(
-        Flyway.configure()
-            .dataSource(dataSource(databaseUrl + "?currentSchema=" + schemas))
-            .locations("classpath:sql/schema")
-            .table("twinbox_schema_history")
-            .baselineOnMigrate(true)
-            .load());
+    Migrations.migrate(flyway("?currentSchema=" + schemas));
+  }
+
+  private Flyway flyway(String parameters) {
+    return Flyway.configure()
+        .dataSource(dataSource(databaseUrl + parameters))
+        .locations("classpath:sql/schema")
+        .table("twinbox_schema_history")
+        .baselineOnMigrate(true)
+        .load();
   }
 }

@@ -43,10 +43,10 @@ class ClosingStreamsTest {
 
   @Test
   void pubSubStreamsThatKeepClosingAreReportedAsAFailureUntilOneStaysOpen() {
-    close(100, 10);
+    close(100, 45);
     assertThat(streams.failure()).hasMessage("UNAVAILABLE");
 
-    now = now.plusSeconds(30);
+    now = now.plusSeconds(60);
     assertThat(streams.failure()).isNull();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import io.twinbox.command.Commands;
+import io.twinbox.command.check.ConnectionsCheck;
 import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -139,7 +140,7 @@ class ServeSettingsTest {
       TWINBOX_CONSUME_REPEATCALL=23h       | would apply to every folder
       TWINBOX_TOPIC_DIR=topics/invoices    | selects one folder
       LEDGER_TOPIC_NAME=orders             | changes topic.name
-      INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | backfill would not see
+      INVOICES_TWINBOX_PRODUCE_MAX_EVENTS=9 | commands would not see
       LEDGER_TWINBOX_OPERATE_OPERATORS=@a.b | one console
       LEDGER_SPRING_DATASOURCE_URL=other   | one database
       WAREHOUSE_TWINBOX_RELOAD=true        | have the same prefix
@@ -211,5 +212,43 @@ class ServeSettingsTest {
     assertThat(Connections.divide(500, routes, folder -> 12).values()).containsOnly(12);
     assertThatThrownBy(() -> Connections.divide(24, routes, folder -> 12))
         .hasMessageContaining("needs at least 25");
+  }
+
+  @Test
+  void quotesAroundASecretAndOptionsInTheUrlGetAWarning() {
+    Map<String, String> variables =
+        Map.of(
+            "SPRING_DATASOURCE_URL",
+            "jdbc:postgresql://127.0.0.1/shop?options=-cjit=on",
+            "MAIL_PROVIDER_KEY",
+            "\"sk_live\"");
+    try (ProjectService service = new ProjectService(root, List.of(), variables, Map.of())) {
+      assertThat(service.warnings())
+          .hasSize(2)
+          .asString()
+          .contains("MAIL_PROVIDER_KEY has quotes", "session settings")
+          .doesNotContain("sk_live");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "without = [] # connections = 24 | 0",
+        "connections = 24 | 1",
+        "connections = 25 | 0",
+        "connections = var.limit | 0",
+        "connections = 24;without = [\"topics/stock\"] | 0"
+      })
+  void checkComparesTheProjectWithTheConnectionsOfItsService(String inputs, int findings)
+      throws IOException {
+    Files.writeString(
+        Files.createDirectory(root.resolve("deploy")).resolve("cloud-run.tf"),
+        inputs.replace(';', '\n'));
+
+    assertThat(ConnectionsCheck.check(root))
+        .hasSize(findings)
+        .allMatch(finding -> finding.remedy().contains("connections = 25"));
   }
 }

@@ -84,6 +84,9 @@ final class OnCall {
       // A run by hand has no deadline, so mend endless totals before any other repair.
       part.files.replaceAll((name, text) -> text.replace(Life.ENDLESS, ""));
       project.deploy(part);
+    } else if (error.contains("no events of this topic") && advice.contains("as it should be")) {
+      // So far, all events of this consumer were published under a misspelt name.
+      commit("reconcile-accept", advice);
     } else if (error.contains("a topic of its own") && moveRareQuery(error, (Ledger) part)) {
       project.tell("has moved the rare query");
     } else {

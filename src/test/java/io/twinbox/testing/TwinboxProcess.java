@@ -106,6 +106,7 @@ public final class TwinboxProcess implements AutoCloseable {
     private final List<String> program;
     private final Map<String, String> environment = new HashMap<>();
     private File folder;
+    private List<String> wrapper = List.of();
 
     private Launch(String name, List<String> program) {
       this.name = name;
@@ -125,6 +126,12 @@ public final class TwinboxProcess implements AutoCloseable {
       return this;
     }
 
+    /** Starts Java through another program, which gets Java's command as its last arguments. */
+    public Launch through(String... command) {
+      wrapper = List.of(command);
+      return this;
+    }
+
     /** Sets the working directory. */
     public Launch in(Path folder) {
       this.folder = folder.toFile();
@@ -136,6 +143,7 @@ public final class TwinboxProcess implements AutoCloseable {
       List<String> command =
           new ArrayList<>(
               List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(), "-Xmx256m"));
+      command.addAll(0, wrapper);
       command.addAll(program);
       Path output =
           OUTPUT.resolve(

@@ -115,7 +115,26 @@ public final class ProjectCheck {
               "This query does not run every day, and its topic has another query. Totals that include the rows of both cannot balance between its runs, which raises an alarm",
               "Run it every day, or give it a topic of its own. If it has run already, that is a rename (docs/reconcile.md#a-frequent-and-a-rare-query)."));
     }
-    return findings.stream().map(Finding::asNoteInEveryEdition).toList();
+    findings.replaceAll(Finding::asNoteInEveryEdition);
+    if (schedule.hasOverlongStep()) {
+      findings.add(
+          finding(
+                  dir,
+                  Schedule.SETTING,
+                  "A step is longer than its field, so the query runs more often than it seems. For example, */90 minutes means every hour",
+                  "Use a step of a larger field, as in `0 */2 * * *`.")
+              .asNoteBefore(Edition.V0_10));
+    }
+    if (schedule.skipsShortMonths()) {
+      findings.add(
+          finding(
+                  dir,
+                  Schedule.SETTING,
+                  "Some months do not have this day, so the query does not run in them",
+                  "Choose a day up to 28. To bill a whole month, run it early in the next one.")
+              .asNoteBefore(Edition.V0_10));
+    }
+    return findings;
   }
 
   public static Stream<Finding> sharedKeys(Path dir, List<Path> folders) {

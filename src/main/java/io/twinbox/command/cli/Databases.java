@@ -1,6 +1,7 @@
 package io.twinbox.command.cli;
 
 import com.zaxxer.hikari.util.UtilityElf;
+import io.twinbox.config.SettingsCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.OwnSessions;
 import io.twinbox.database.SqlResources;
@@ -10,6 +11,7 @@ import io.twinbox.errors.UnreachableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -116,6 +118,13 @@ public final class Databases {
 
   /** Creates a data source with Twinbox's isolation level, whatever the database's default is. */
   private DataSource dataSource(String url, String login) {
+    if (url.matches("(?s)[^?]*@.*") || !hasDriver(url)) {
+      SettingsCheck.checkUrl(login + ".url", url)
+          .ifPresent(
+              mistake -> {
+                throw new IllegalArgumentException(mistake.toString());
+              });
+    }
     IsolationLevelDataSourceAdapter database = new IsolationLevelDataSourceAdapter();
     database.setTargetDataSource(
         new OwnSessions(
@@ -127,6 +136,14 @@ public final class Databases {
             environment.getProperty(
                 "spring.datasource.hikari.transaction-isolation", "TRANSACTION_READ_COMMITTED")));
     return database;
+  }
+
+  private static boolean hasDriver(String url) {
+    try {
+      return DriverManager.getDriver(url) != null;
+    } catch (SQLException e) {
+      return false;
+    }
   }
 
   /** Returns a template that runs all statements on this connection, and leaves it open. */

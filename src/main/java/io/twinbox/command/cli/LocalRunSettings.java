@@ -85,6 +85,12 @@ public final class LocalRunSettings {
     }
   }
 
+  /** Returns whether the command works on a local run, even if the user has set that run's URL. */
+  public boolean isInUse() {
+    return !settings.isEmpty()
+        || (local != null && !local.bigQueryOfRun(new Databases(environment).primary()).isEmpty());
+  }
+
   public Map<String, Object> bigQuery() {
     return settings.isEmpty()
         ? Map.of()

@@ -70,6 +70,16 @@ public final class Selector {
 
   public Environment settings() throws SQLException {
     project.requireValid(name);
+    if (command.equals("request-run") && wanted.consumer() == null) {
+      // The service knows the topic's queries and consumers, so do not pick one of them here.
+      Named topic =
+          new Named(
+              TopicSettings.folder(start),
+              project.fullName(name),
+              "",
+              Objects.toString(wanted.source(), ""));
+      return settings(topic, Map.of("twinbox.source", topic.source()));
+    }
     List<Named> found = folders();
     if (found.size() > 1) {
       throw new IllegalArgumentException(

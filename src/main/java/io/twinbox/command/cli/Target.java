@@ -56,6 +56,9 @@ public record Target(String operation, Side side, String name) {
     } else if (operation.equals("accept-name")) {
       boolean ofConsume = NAMES_OF_CONSUME.contains(Objects.toString(arguments.get("setting")));
       return new Target(operation, ofConsume ? Side.inbox : Side.outbox, "");
+    } else if (operation.equals("request-run")) {
+      boolean ofConsumer = "reconcile".equals(arguments.get("job")) && !consumer.isEmpty();
+      return new Target(operation, ofConsumer ? Side.inbox : Side.outbox, "");
     } else if (operation.equals("retire") && arguments.get("name") != null) {
       return new Target(
           operation, arguments.get("name").contains("/") ? Side.outbox : Side.inbox, "");

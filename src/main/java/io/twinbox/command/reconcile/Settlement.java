@@ -4,10 +4,10 @@ import io.twinbox.config.SubscriptionProperties;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
 import io.twinbox.files.Folders;
+import io.twinbox.files.Snapshot;
 import io.twinbox.files.SqlText;
 import io.twinbox.files.TopicFile;
 import io.twinbox.operate.SqlOperations;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Timestamp;
@@ -40,7 +40,7 @@ public record Settlement(MapSqlParameterSource facts) {
     Instant period = ReconcileProperties.of(settings).startOfPreviousPeriod(end.minusNanos(1));
     Path file = TopicSettings.folder(settings).resolve("query.sql");
     String query =
-        Files.exists(file)
+        Snapshot.exists(file)
             ? new SqlText(TopicFile.read(file), SqlText.Dialect.BIGQUERY).uncommented()
             : "";
     return new Settlement(

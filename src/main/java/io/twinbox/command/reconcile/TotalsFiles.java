@@ -2,9 +2,9 @@ package io.twinbox.command.reconcile;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.produce.query.SingleSelectCheck;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +18,7 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
         .map(
             name ->
                 new TotalsFiles(
-                    folder, name, Files.exists(folder.resolve(name + ".totals.expected.sql"))))
+                    folder, name, Snapshot.exists(folder.resolve(name + ".totals.expected.sql"))))
         .toList();
   }
 
@@ -31,7 +31,7 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
   }
 
   public List<Finding> check() {
-    String existing = (Files.exists(expected()) ? expected() : postgres()).toString();
+    String existing = (Snapshot.exists(expected()) ? expected() : postgres()).toString();
     if (!Folders.hasHandler(folder)) {
       return List.of(
           new Finding(
@@ -40,16 +40,16 @@ public record TotalsFiles(Path folder, String name, boolean isInPostgres) {
               "totals are compared for a consumer, and this folder has no handle.camel.yaml",
               "Move both files of the pair to the consumer's folder."));
     }
-    if (isInPostgres && Files.exists(new TotalsFiles(folder, name, false).expected())) {
+    if (isInPostgres && Snapshot.exists(new TotalsFiles(folder, name, false).expected())) {
       return List.of(new Finding(existing, 1, "two pairs have this name", "Rename one of them."));
     }
-    if (Files.exists(expected()) && Files.exists(postgres())) {
+    if (Snapshot.exists(expected()) && Snapshot.exists(postgres())) {
       return isInPostgres()
           ? List.of()
           : SingleSelectCheck.in(expected(), TopicFile.read(expected())).stream().toList();
     }
     return Stream.of(expected(), postgres())
-        .filter(file -> !Files.exists(file))
+        .filter(file -> !Snapshot.exists(file))
         .map(
             file ->
                 new Finding(

@@ -141,7 +141,7 @@ public final class RestoreCommand implements Callable<Integer> {
     List<String> unread = database.unreadTopics();
     if (!unread.isEmpty()) {
       String problem =
-          "produce has yet to read the lost rows of %s again. Wait for its next run, or start a run with the command produce. If the runs fail, for example because they exceed twinbox.produce.max-events, the command produce-runs says what to do. If this produce job no longer exists, pause it with pause --part=produce."
+          "produce has yet to read the lost rows of %s again. Wait for its next run, or start a run with the command produce. If the runs fail, for example because they exceed twinbox.produce.max-events, the command produce-runs says what to do. But a run also emits rows that were never emitted before. So if none of a topic's queries has run since the backup, as may be true of an on-demand query, or if they no longer exist, use pause --part=produce instead, and resume it after the restore."
               .formatted(String.join(", ", unread));
       if (commit.isConfirmed()) {
         throw new IllegalStateException(problem + " The database stays on hold.");

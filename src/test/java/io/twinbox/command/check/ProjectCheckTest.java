@@ -98,4 +98,28 @@ class ProjectCheckTest {
 
     assertThat(findings()).singleElement().asString().startsWith("orders/copy/topic.properties:2:");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "*/90 * * * * | A step",
+        "0 */36 * * * | A step",
+        "0 6 31 * * | Some months",
+        "0 6 29,30 * * | Some months",
+        "0 6 31 3,6 * | Some months",
+        "*/60 * * * * |",
+        "0 6 15,31 * * |",
+        "0 6 31 dec * |",
+        "0 6 * * SUN |"
+      })
+  void aScheduleThatIsNotWhatItSeemsIsReported(String cron, String problem) throws IOException {
+    Files.writeString(project.resolve("query.sql"), "");
+    Files.writeString(
+        project.resolve("topic.properties"), "twinbox.produce.schedule=" + cron + " UTC");
+
+    assertThat(ProjectCheck.schedules(project, List.of(project)))
+        .hasSize(problem == null ? 0 : 1)
+        .allMatch(it -> it.problem().startsWith(problem));
+  }
 }
