@@ -60,6 +60,7 @@ public final class TwinboxDev implements LocalBackends {
     return List.of(
         new InitCommand(),
         new AddCommand(),
+        new EditRouteCommand(),
         new AddEnvironmentCommand(),
         new UpdateCommand(),
         new GrantCommand(),

@@ -17,7 +17,8 @@ final class Edits {
   private static final String DATA_FILES =
       "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
 
-  private static final String READ_AT_START = ".+\\.((operation|metric)\\.sql|jar)";
+  private static final String READ_AT_START =
+      ".+\\.((operation|metric)\\.sql|jar)|(produce|publish|consume)\\.camel\\.yaml";
 
   /** An edited file. If {@code changesData} is true, the run must restart with empty tables. */
   record Edit(Path file, boolean changesData) {}

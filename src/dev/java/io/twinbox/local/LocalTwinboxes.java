@@ -37,6 +37,8 @@ final class LocalTwinboxes {
           Map.entry("logging.level.org", "ERROR"),
           Map.entry("logging.level.io.twinbox", "WARN"),
           Map.entry("logging.level.io.twinbox.reload", "INFO"),
+          Map.entry("logging.level.io.twinbox.routes", "INFO"),
+          Map.entry("logging.level.io.twinbox.consume", "INFO"),
           Map.entry("logging.pattern.console", "%p %folder%m%n"));
 
   private static final String MAX_ATTEMPTS = "twinbox.consume.max-attempts";

@@ -21,6 +21,10 @@ public final class CamelErrors {
 
   /** Names the sample that has such a file. */
   private static String example(String file) {
+    if (Stream.of(EditableRoute.values())
+        .anyMatch(route -> file.endsWith(route.id + ".camel.yaml"))) {
+      return "Compare it with the examples in docs/edit-built-in-routes.md.";
+    }
     if (Stream.of(RouteFile.values()).noneMatch(own -> file.endsWith(own.fileName))) {
       return "Correct it. Until then, none of this file's routes is loaded.";
     }

@@ -50,6 +50,9 @@ public final class ConsumerFolder {
 
   private final List<Statement> statements = new ArrayList<>();
 
+  /** The folder's copy of the route apply, or null if it has none. */
+  RouteCopy apply;
+
   /**
    * Parses the folder's route files. Errors are collected, and thrown later by {@link #guard}.
    *
@@ -71,6 +74,9 @@ public final class ConsumerFolder {
       } catch (StartupException e) {
         mistakes.addAll(e.findings());
       }
+    }
+    if (EditableRoute.APPLY.hasCopyIn(dir)) {
+      apply = new RouteCopy(camel, EditableRoute.APPLY, dir);
     }
   }
 
@@ -134,9 +140,9 @@ public final class ConsumerFolder {
   }
 
   List<Path> files() {
-    return all(ReachableRoutes::files).stream()
-        .flatMap(file -> Stream.concat(Stream.of(file.path()), file.mentioned().stream()))
-        .map(Folders::absolute)
+    return Stream.concat(
+            all(ReachableRoutes::files).stream(), Stream.ofNullable(apply).map(copy -> copy.file))
+        .flatMap(ParsedFile::withMentioned)
         .toList();
   }
 
@@ -204,12 +210,21 @@ public final class ConsumerFolder {
     // If loading fails, report the other route files' warnings too, as they may show the cause.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
+    if (apply != null) {
+      warnings.addAll(apply.guard(dataSource, database));
+      statements.addAll(apply.statements);
+    }
     warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
     return warnings;
   }
 
   private boolean has(RouteFile kind, RouteDefinition route) {
     return parts.containsKey(kind) && parts.get(kind).routes().contains(route);
+  }
+
+  /** Adds the built-in route apply, with the steps of the folder's copy. */
+  public void loadApply() {
+    EditableRoute.APPLY.load(camel, apply);
   }
 
   public void start() {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.RouteDefinition;
 
-/** A folder's route files besides handle.camel.yaml and call.camel.yaml. */
+/** A folder's route files besides the handler, the call and copies of built-in routes. */
 final class FurtherFiles {
 
   final List<ParsedFile> parsed = new ArrayList<>();
@@ -31,6 +31,10 @@ final class FurtherFiles {
   static List<Path> in(Path dir) {
     return Folders.list(dir, "[!.]*.camel.{yaml,yml}").stream()
         .filter(f -> Stream.of(RouteFile.values()).noneMatch(own -> f.endsWith(own.fileName)))
+        .filter(
+            f ->
+                EditableRoute.copiedInto(dir).stream()
+                    .noneMatch(route -> f.equals(route.fileIn(dir))))
         .toList();
   }
 
@@ -54,13 +58,17 @@ final class FurtherFiles {
     return warnings;
   }
 
+  static boolean isNamedLikeBuiltIn(Path file) {
+    return RouteLoader.isOwn(Folders.name(file).split("\\.")[0]);
+  }
+
   static Finding unused(Path file) {
-    return RouteLoader.isOwn(Folders.name(file).split("\\.")[0])
+    return isNamedLikeBuiltIn(file)
         ? new Finding(
             file.toString(),
             1,
-            "this file is not used, because a project cannot replace a built-in route",
-            "Edit the route in Twinbox's src/main/resources/routes (docs/edit-built-in-routes.md).")
+            "this file is not used, because a copy of a built-in route needs the name and the note that `twinbox edit-route` gives it",
+            "Move it away, run `twinbox edit-route ROUTE FOLDER`, and add your steps to the new file (docs/edit-built-in-routes.md).")
         : new Finding(
             file.toString(),
             1,

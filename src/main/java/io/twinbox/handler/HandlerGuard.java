@@ -67,31 +67,8 @@ class HandlerGuard {
                   "Write `from:` with `uri: %s`.".formatted(kind.entry)));
     }
     part.files().get(0).unsupported().ifPresent(findings::add);
-    EndpointCheck endpoints =
-        new EndpointCheck(
-            kind, camel, entries, dataSource, database, findings, warnings, statements);
-    StepCheck steps = new StepCheck(camel, endpoints, findings);
-    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings, warnings);
-    for (RouteDefinition route : routes) {
-      check(route, camel, findings);
-      for (ProcessorDefinition<?> step : Steps.withNested(route.getOutputs())) {
-        try {
-          SecretUses secrets = new SecretUses(camel, step);
-          secrets.protectUri();
-          new TemplateFiles(camel, step, warnings).inline();
-          secrets.checkExpressions(kind);
-          steps.check(step);
-          expressions.check(step);
-          StepCheck.configure(step);
-        } catch (StartupException e) {
-          findings.addAll(e.findings());
-        } catch (Exception | LinkageError e) {
-          String problem = CamelErrors.describe(e);
-          findings.add(Finding.at(step, problem, CamelErrors.remedy(e, remedy(problem))));
-        }
-      }
-    }
-    statements.forEach(expressions::check);
+    routes.forEach(route -> check(route, camel, findings));
+    checkSteps(part, Steps.of(routes), entries, findings);
     for (Finding stop : StopCheck.below("split|multicast", part, camel)) {
       if (Edition.includes(camel, Edition.V0_10)) {
         findings.add(stop);
@@ -108,6 +85,39 @@ class HandlerGuard {
       RequiredValues.addTo(camel, Steps.of(routes), kind == RouteFile.CALL);
     }
     return CamelErrors.withoutSecrets(camel, findings);
+  }
+
+  void checkSteps(
+      ReachableRoutes part,
+      List<ProcessorDefinition<?>> checked,
+      Set<String> entries,
+      List<Finding> findings) {
+    EndpointCheck endpoints =
+        new EndpointCheck(
+            kind, camel, entries, dataSource, database, findings, warnings, statements);
+    StepCheck steps = new StepCheck(camel, endpoints, findings);
+    ExpressionCheck expressions = new ExpressionCheck(camel, part, findings, warnings);
+    for (ProcessorDefinition<?> step : checked) {
+      try {
+        SecretUses secrets = new SecretUses(camel, step);
+        secrets.protectUri();
+        new TemplateFiles(camel, step, warnings).inline();
+        secrets.checkExpressions(kind);
+        steps.check(step);
+        expressions.check(step);
+        StepCheck.configure(step);
+      } catch (Exception | LinkageError e) {
+        findings.addAll(findings(step, e));
+      }
+    }
+    statements.forEach(expressions::check);
+  }
+
+  static List<Finding> findings(ProcessorDefinition<?> step, Throwable e) {
+    String problem = CamelErrors.describe(e);
+    return e instanceof StartupException refused
+        ? refused.findings()
+        : List.of(Finding.at(step, problem, CamelErrors.remedy(e, remedy(problem))));
   }
 
   private static String remedy(String problem) {

@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import com.google.common.collect.Sets;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.ErrorHandlerFactory;
 import org.apache.camel.ExtendedCamelContext;
@@ -33,8 +36,12 @@ record ParsedFile(
     Path path, RouteSource source, List<RouteBuilder> builders, List<Path> mentioned) {
 
   static ParsedFile parse(CamelContext camel, Path path) {
+    return parse(camel, path, () -> new RouteSource("file", path.toString(), TopicFile.read(path)));
+  }
+
+  static ParsedFile parse(CamelContext camel, Path path, Supplier<RouteSource> reader) {
     try {
-      RouteSource source = new RouteSource("file", path.toString(), TopicFile.read(path));
+      RouteSource source = reader.get();
       List<RouteBuilder> builders = configure(camel, builder(camel, source));
       // A route written in Java has no YAML, so search the string form of its steps for file names.
       List<?> text = List.of(source.yaml(), routes(builders.subList(1, builders.size())));
@@ -94,6 +101,10 @@ record ParsedFile(
       context.setErrorHandlerFactory(errors);
       configurations.retainAll(others);
     }
+  }
+
+  Stream<Path> withMentioned() {
+    return Stream.concat(Stream.of(path), mentioned.stream()).map(Folders::absolute);
   }
 
   List<RouteDefinition> routes() {

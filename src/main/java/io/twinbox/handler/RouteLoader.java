@@ -30,6 +30,7 @@ public class RouteLoader implements CamelContextConfiguration {
   private final TwinboxProperties properties;
   private final Environment settings;
   private final ApplicationEventPublisher events;
+  private boolean runsOriginalApply;
 
   RouteLoader(
       DataSource dataSource,
@@ -48,10 +49,18 @@ public class RouteLoader implements CamelContextConfiguration {
     boolean consumes = properties.routes().contains("consume");
     if (consumes) {
       TopicCamel.setUpForConsumer(camel, settings, dataSource);
+    } else {
+      FurtherFiles.in(properties.topicDir()).stream()
+          .filter(FurtherFiles::isNamedLikeBuiltIn)
+          .forEach(file -> LOG.warn("{}", FurtherFiles.unused(file)));
+      if (!EditableRoute.copiedInto(properties.topicDir()).isEmpty()) {
+        TopicCamel.setUpForOwnSteps(camel, settings);
+      }
     }
     for (String set : properties.routes()) {
       for (String file : files(set, "*")) {
-        load(camel, "routes/%s/%s".formatted(set, file));
+        EditableRoute.named(file.replace(".camel.yaml", ""))
+            .ifPresentOrElse(route -> loadEditable(camel, route), () -> load(camel, set, file));
       }
     }
     for (Class<?> body : List.of(byte[].class, String.class, ArrayList.class)) {
@@ -70,6 +79,31 @@ public class RouteLoader implements CamelContextConfiguration {
     folder.guard(dataSource, null).forEach(warning -> LOG.warn("{}", warning));
     events.publishEvent(folder);
     folder.start();
+    if (folder.apply != null || !runsOriginalApply) {
+      folder.loadApply();
+      logEdit(EditableRoute.APPLY, folder.apply);
+    }
+    runsOriginalApply = folder.apply == null;
+  }
+
+  private void loadEditable(CamelContext camel, EditableRoute route) {
+    // The route apply is loaded and reloaded with the handler.
+    if (route == EditableRoute.APPLY) {
+      return;
+    }
+    RouteCopy copy = null;
+    if (route.hasCopyIn(properties.topicDir())) {
+      copy = new RouteCopy(camel, route, properties.topicDir());
+      copy.guard(dataSource, null).forEach(warning -> LOG.warn("{}", warning));
+    }
+    route.load(camel, copy);
+    logEdit(route, copy);
+  }
+
+  private static void logEdit(EditableRoute route, RouteCopy copy) {
+    if (copy != null) {
+      EditableRoute.log.info("The built-in route {} is edited in {}.", route.id, copy.file.path());
+    }
   }
 
   @Override
@@ -99,10 +133,14 @@ public class RouteLoader implements CamelContextConfiguration {
     return SqlResources.names("classpath*:routes/%s/%s.camel.yaml".formatted(set, routeId));
   }
 
-  private static void load(CamelContext camel, String file) {
+  static RouteSource source(String set, String file) {
+    String path = "routes/%s/%s".formatted(set, file);
+    return new RouteSource("classpath", path, SqlResources.read(path));
+  }
+
+  private static void load(CamelContext camel, String set, String file) {
     try {
-      RouteSource source = new RouteSource("classpath", file, SqlResources.read(file));
-      camel.addRoutes(ParsedFile.builder(camel, source));
+      camel.addRoutes(ParsedFile.builder(camel, source(set, file)));
     } catch (Exception e) {
       throw new StartupException(CamelErrors.findings(file, e));
     }

@@ -75,12 +75,17 @@ public final class TopicCamel {
     camel.getCamelContextExtension().setErrorHandlerFactory(new NoErrorHandlerDefinition());
   }
 
-  static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
+  /** Prepares Camel for steps that a project has written. */
+  static void setUpForOwnSteps(CamelContext camel, Environment settings) {
     Edition.addTo(camel, settings);
     Secrets.addTo(camel, settings);
     VariableNames.allowColons(camel);
     // Record source locations, so that errors in routes written in Java have line numbers.
     camel.setSourceLocationEnabled(true);
+  }
+
+  static void setUpForConsumer(CamelContext camel, Environment settings, DataSource database) {
+    setUpForOwnSteps(camel, settings);
     Jars.addTo(camel, TopicSettings.folder(settings));
     // Make project code join the message's transaction, because writes on a separate connection
     // would survive a rollback. Only `sql` steps join the transaction by themselves.

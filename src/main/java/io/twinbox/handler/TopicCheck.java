@@ -21,7 +21,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterUtils;
 /** Checks a topic's folder as a process would load it, and starts nothing. */
 public final class TopicCheck {
 
-  private static final DataSource NO_DATABASE = new PGSimpleDataSource();
+  public static final DataSource NO_DATABASE = new PGSimpleDataSource();
 
   private TopicCheck() {}
 
@@ -49,9 +49,30 @@ public final class TopicCheck {
     } else {
       FurtherFiles.in(topicDir).stream().map(FurtherFiles::unused).forEach(warnings);
     }
+    for (EditableRoute route : EditableRoute.copiedInto(topicDir)) {
+      if (route != EditableRoute.APPLY) {
+        findings.addAll(checkCopy(route, topicDir, warnings, used));
+      }
+    }
     findings.addAll(MisnamedFiles.in(topicDir));
     findings.addAll(checkSqlFiles(topicDir, database));
     return findings;
+  }
+
+  private static List<Finding> checkCopy(
+      EditableRoute route, Path topicDir, Consumer<Finding> warnings, Consumer<List<Path>> used) {
+    used.accept(List.of(Folders.absolute(route.fileIn(topicDir))));
+    try (CamelContext camel =
+        TopicCamel.create(TopicSettings.read(topicDir, Map.of()), NO_DATABASE)) {
+      StrictMode.turnOn(camel);
+      RouteCopy copy = new RouteCopy(camel, route, topicDir);
+      copy.guard(NO_DATABASE, null).forEach(warnings);
+      camel.start();
+      copy.tryOut();
+      return List.of();
+    } catch (Exception e) {
+      return CamelErrors.findings(route.fileIn(topicDir).toString(), e);
+    }
   }
 
   /** Checks the operations and metrics, and has the database parse their statements. */
@@ -98,6 +119,9 @@ public final class TopicCheck {
       folder.guard(database == null ? NO_DATABASE : database, connection).forEach(warnings);
       guarded.accept(folder);
       folder.startWithCamel();
+      if (folder.apply != null) {
+        folder.apply.tryOut();
+      }
       return List.of();
     } catch (SQLException e) {
       throw e;

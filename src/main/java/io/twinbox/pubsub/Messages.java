@@ -63,6 +63,10 @@ public final class Messages {
     return attributes;
   }
 
+  public static boolean isPublished(String header) {
+    return !ATTRIBUTES.applyFilterToCamelHeaders(header, "", null);
+  }
+
   /** Returns the ordering key as PostgreSQL can store it, or null if the message has none. */
   public static String orderingKey(PubsubMessage message) {
     return message.getOrderingKey().isEmpty() ? null : message.getOrderingKey().replace('\0', ' ');

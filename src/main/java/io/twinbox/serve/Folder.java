@@ -28,7 +28,7 @@ public record Folder(Path dir, String topic, String subscription, String consume
   }
 
   /** Reads a folder on a computer that may lack the variables which its names refer to. */
-  static Folder readNames(Path dir) {
+  public static Folder readNames(Path dir) {
     return of(TopicSettings.read(dir, Map.of()));
   }
 

@@ -6,8 +6,6 @@ import static org.assertj.core.api.InstanceOfAssertFactories.COLLECTION;
 import com.google.pubsub.v1.PubsubMessage;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,13 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests edits of the built-in routes: the documented ones, and ones that could lose events. */
+/** Tests edits of the built-in routes that only a team's own build can make. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EditedRoutesTest extends TwinboxTest {
 
-  private static final Path PAGE = Path.of("docs/edit-built-in-routes.md");
   private static final String MISHANDLED =
       "The built-in routes did not apply the message exactly once. See docs/edit-built-in-routes.md";
 
@@ -67,7 +64,6 @@ class EditedRoutesTest extends TwinboxTest {
     createTopicAndSubscription();
     jdbc.execute(
         """
-        CREATE TABLE event_audit (outbox_id text);
         CREATE FUNCTION gated(what text) RETURNS text LANGUAGE plpgsql AS $$
         BEGIN IF what = 'gated' THEN PASS_GATE END IF; RETURN what; END $$
         """
@@ -112,16 +108,6 @@ class EditedRoutesTest extends TwinboxTest {
   }
 
   @Test
-  void theDocumentedEditThatAddsALogStepLogsTheEvent(CapturedOutput output) throws Exception {
-    editAsThePageShows("consume");
-
-    send("logged", "event");
-
-    assertThat(effects()).containsExactly("event");
-    assertThat(output).contains("Received event logged");
-  }
-
-  @Test
   void anIgnoredEndpointOptionIsLoggedWithoutItsValue(CapturedOutput output) throws Exception {
     String options = "$0$1ackMode: NONE\n$1serviceAccountKey: top-secret\n";
     load("consume", Files.readString(file("consume")).replaceFirst("( +)projectId: .*\n", options));
@@ -134,20 +120,6 @@ class EditedRoutesTest extends TwinboxTest {
         .contains("The option ackMode of the endpoint google-pubsub has no effect")
         .contains("The option serviceAccountKey")
         .doesNotContain("top-secret", "The option exceptionHandler", "The option projectId");
-  }
-
-  @Test
-  void theDocumentedEditThatAddsAnAttributeSetsItOnEveryEvent() throws Exception {
-    editAsThePageShows("publish");
-
-    UUID plain = put("plain");
-    UUID ordered = put("ordered", "{\"type\": \"paid\"}", "customer");
-
-    assertThat(attributesOf(plain))
-        .isEqualTo(Map.of("outbox_id", plain.toString(), "region", "europe-west1"));
-    assertThat(attributesOf(ordered))
-        .isEqualTo(
-            Map.of("outbox_id", ordered.toString(), "type", "paid", "region", "europe-west1"));
   }
 
   @Test
@@ -183,28 +155,6 @@ class EditedRoutesTest extends TwinboxTest {
                 "1",
                 "zone",
                 "b"));
-  }
-
-  @Test
-  void theDocumentedAuditStepCommitsAndRollsBackWithTheHandler() throws Exception {
-    MatchResult sql = onThePage("Create `(\\S+)`:\n\n```sql\n(.*?)```");
-    Path classes = topicDir.resolve("classes");
-    Files.createDirectories(classes.resolve(sql.group(1)).getParent());
-    Files.writeString(classes.resolve(sql.group(1)), sql.group(2));
-    ClassLoader original = Thread.currentThread().getContextClassLoader();
-    try (URLClassLoader added = new URLClassLoader(new URL[] {classes.toUri().toURL()}, original)) {
-      Thread.currentThread().setContextClassLoader(added);
-      editAsThePageShows("apply");
-    } finally {
-      Thread.currentThread().setContextClassLoader(original);
-    }
-
-    send("applied", "event");
-    send("applied", "duplicate");
-    send("failed", "fails");
-
-    assertThat(effects()).containsExactly("event");
-    assertThat(jdbc.queryForList("TABLE event_audit", String.class)).containsExactly("applied");
   }
 
   @Test
@@ -425,22 +375,6 @@ class EditedRoutesTest extends TwinboxTest {
         .filter(attributes -> id.toString().equals(attributes.get("outbox_id")))
         .findFirst()
         .orElseThrow();
-  }
-
-  private static MatchResult onThePage(String pattern) throws IOException {
-    return Pattern.compile(pattern, Pattern.DOTALL)
-        .matcher(Files.readString(PAGE))
-        .results()
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private void editAsThePageShows(String route) throws Exception {
-    String diff = onThePage(file(route) + "\\):\n\n```diff\n(.*?)```").group(1);
-    String before = diff.replaceAll("(?m)^\\+.*\n", "").replaceAll("(?m)^ ", "");
-    String text = Files.readString(file(route));
-    assertThat(text).containsOnlyOnce("\n" + before);
-    load(route, text.replace(before, diff.replaceAll("(?m)^.", "")));
   }
 
   private void replaceSteps(String route, String steps) throws Exception {

@@ -33,6 +33,7 @@ public final class ProjectCheck {
     List<Finding> findings = new ArrayList<>();
     Map<List<String>, Path> subscribers = new HashMap<>();
     for (Path dir : folders) {
+      findings.addAll(RouteCopyCheck.check(dir));
       String topic = setting(dir, "topic.name");
       String outer = setting(Folders.above(dir), "topic.name");
       if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {

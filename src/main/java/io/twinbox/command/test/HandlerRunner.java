@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
-import org.apache.camel.RuntimeCamelException;
-import org.apache.camel.builder.RouteBuilder;
+import org.apache.camel.builder.ExpressionBuilder;
+import org.apache.camel.support.processor.idempotent.MemoryIdempotentRepository;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.ConnectionCallback;
 
@@ -42,25 +42,16 @@ final class HandlerRunner implements AutoCloseable {
     call = folder.callRoutes().isEmpty() ? null : new TestedCall(camel, folder, settings);
     folder.standInForSecrets();
     folder.guard(database.connection, null);
-    addApply();
+    bindBeansOfApply();
+    folder.loadApply();
     folder.startWithCamel();
   }
 
-  private void addApply() {
+  private void bindBeansOfApply() {
     camel.getRegistry().bind("transactionManager", new SavepointTransactions(database));
-    try {
-      RouteBuilder.addRoutes(
-          camel,
-          routes ->
-              routes
-                  .from("direct:apply")
-                  .routeId("apply")
-                  .streamCache("false")
-                  .transacted()
-                  .to("direct:handle"));
-    } catch (Exception e) {
-      throw RuntimeCamelException.wrapRuntimeCamelException(e);
-    }
+    // The caller skips duplicates, so the route treats each attempt as a new message.
+    camel.getRegistry().bind("inbox", new MemoryIdempotentRepository());
+    camel.getRegistry().bind("messageKey", ExpressionBuilder.exchangeIdExpression());
   }
 
   private PubsubMessage message(Map<String, Object> event) {

@@ -65,6 +65,10 @@ public final class RouteSource extends ResourceSupport {
     return text;
   }
 
+  public Node root() {
+    return root;
+  }
+
   public Object yaml() {
     return new StandardConstructor(settings).constructSingleDocument(Optional.of(root));
   }
@@ -129,7 +133,7 @@ public final class RouteSource extends ResourceSupport {
     }
   }
 
-  private static int line(Node node) {
+  public static int line(Node node) {
     return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
   }
 }

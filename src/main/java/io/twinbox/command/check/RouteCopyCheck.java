@@ -1,0 +1,84 @@
+package io.twinbox.command.check;
+
+import io.twinbox.config.KeyProperties;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.Folders;
+import io.twinbox.handler.EditableRoute;
+import io.twinbox.handler.RouteCopy;
+import io.twinbox.handler.TopicCamel;
+import io.twinbox.handler.TopicCheck;
+import io.twinbox.serve.Folder;
+import io.twinbox.serve.RouteSets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.camel.CamelContext;
+import org.apache.camel.model.SetHeaderDefinition;
+
+/** Checks the copies of built-in routes against the project's other folders. */
+public final class RouteCopyCheck {
+
+  private RouteCopyCheck() {}
+
+  static List<Finding> check(Path dir) {
+    List<Finding> findings = new ArrayList<>();
+    EditableRoute.copiedInto(dir).forEach(route -> misplaced(route, dir).ifPresent(findings::add));
+    if (EditableRoute.PUBLISH.hasCopyIn(dir)) {
+      try {
+        findings.addAll(attributesInKeys(dir));
+      } catch (StartupException | IllegalArgumentException e) {
+        // The checks of a single folder report a broken copy or setting.
+      }
+    }
+    return findings;
+  }
+
+  public static Optional<Finding> misplaced(EditableRoute route, Path dir) {
+    return RouteSets.of(folder(dir), ofSameTopic(dir)).contains(route.routeSet)
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                route.fileIn(dir).toString(),
+                0,
+                "this folder does not run the route " + route.id,
+                "The copy belongs in %s.".formatted(route.folderKind)));
+  }
+
+  private static List<Finding> attributesInKeys(Path dir) {
+    CamelContext camel =
+        TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
+    List<Finding> findings = new ArrayList<>();
+    for (SetHeaderDefinition header :
+        new RouteCopy(camel, EditableRoute.PUBLISH, dir).attributes()) {
+      for (Folder other : ofSameTopic(dir)) {
+        if (KeyProperties.of(TopicSettings.read(other.dir(), Map.of()))
+            .parts()
+            .contains("attributes." + header.getName())) {
+          findings.add(
+              Finding.at(
+                  header,
+                  "%s has this attribute in its message key, so it could skip or repeat events"
+                      .formatted(Folders.name(other.dir())),
+                  "Set the attribute for each event, in query.sql or with outbox_put."));
+        }
+      }
+    }
+    return findings;
+  }
+
+  private static List<Folder> ofSameTopic(Path dir) {
+    String topic = folder(dir).topic();
+    return Folders.in(List.of(Folders.project(dir).orElse(dir))).stream()
+        .map(RouteCopyCheck::folder)
+        .filter(other -> other.topic().equals(topic))
+        .toList();
+  }
+
+  private static Folder folder(Path dir) {
+    return Folder.readNames(Folders.real(dir));
+  }
+}

@@ -1,0 +1,198 @@
+package io.twinbox.handler;
+
+import static io.twinbox.errors.StartupException.throwIfAny;
+
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.files.TopicFile;
+import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.camel.WatchedStep;
+import io.twinbox.handler.request.RequiredValues;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.apache.camel.CamelContext;
+import org.apache.camel.NamedNode;
+import org.apache.camel.Processor;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.RouteDefinition;
+import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.SetVariableDefinition;
+import org.apache.camel.model.ToDefinition;
+
+/**
+ * A folder's copy of a built-in route. Only its added steps run, as a part of the current original.
+ */
+public final class RouteCopy {
+
+  final ParsedFile file;
+  final List<Statement> statements = new ArrayList<>();
+
+  private final CamelContext camel;
+  private final EditableRoute route;
+  private final Set<String> originalIds = new HashSet<>();
+
+  /** The added steps, including those inside an added condition. */
+  private final List<ProcessorDefinition<?>> added;
+
+  private final List<ProcessorDefinition<?>> outermost;
+  private final List<String> variables;
+
+  public RouteCopy(CamelContext camel, EditableRoute route, Path dir) {
+    this.camel = camel;
+    this.route = route;
+    file = ParsedFile.parse(camel, route.fileIn(dir), () -> read(route.fileIn(dir)));
+    added =
+        Steps.of(file.routes()).stream()
+            .filter(step -> !originalIds.contains(step.getId()))
+            .distinct()
+            .toList();
+    added.forEach(this::correctLine);
+    if (route == EditableRoute.APPLY) {
+      // Camel moves the steps before `transacted` into it, but does not update their parent.
+      ProcessorDefinition<?> transaction = file.routes().get(0).getOutputs().get(0);
+      transaction.getOutputs().forEach(step -> step.setParent(transaction));
+    }
+    outermost =
+        added.stream().filter(step -> originalIds.contains(step.getParent().getId())).toList();
+    variables =
+        added.stream()
+            .filter(SetVariableDefinition.class::isInstance)
+            .map(step -> String.valueOf(((SetVariableDefinition) step).getName()))
+            .distinct()
+            .toList();
+  }
+
+  private RouteSource read(Path path) {
+    RouteSource source = new RouteSource("file", path.toString(), TopicFile.read(path));
+    originalIds.addAll(CopiedYaml.validate(source));
+    return source;
+  }
+
+  /** For a step that is written in braces, Camel records the line above it. */
+  private void correctLine(ProcessorDefinition<?> step) {
+    if (file.source()
+        .text()
+        .lines()
+        .skip(Math.max(0, step.getLineNumber()))
+        .limit(1)
+        .anyMatch(line -> line.contains(step.getShortName() + ": {"))) {
+      step.setLineNumber(step.getLineNumber() + 1);
+    }
+  }
+
+  public List<SetHeaderDefinition> attributes() {
+    return added.stream().flatMap(step -> Steps.headers(step).stream()).toList();
+  }
+
+  /** Validates the added steps, like {@link ConsumerFolder#guard}, and returns the warnings. */
+  List<Finding> guard(DataSource dataSource, Connection database) {
+    AddedStepCheck limits = new AddedStepCheck(camel, Steps.of(file.routes()), variables);
+    List<Finding> mistakes = new ArrayList<>();
+    for (ProcessorDefinition<?> step : added) {
+      try {
+        limits.check(step);
+      } catch (URISyntaxException | RuntimeException e) {
+        mistakes.addAll(HandlerGuard.findings(step, e));
+      }
+    }
+    HandlerGuard guard = new HandlerGuard(RouteFile.HANDLE, camel, dataSource, database);
+    if (mistakes.isEmpty()) {
+      // Leave out the meters, which a handler cannot have.
+      List<ProcessorDefinition<?>> steps =
+          added.stream()
+              .filter(step -> AddedStepCheck.isSql(step) || !(step instanceof ToDefinition))
+              .toList();
+      guard.checkSteps(
+          new ReachableRoutes(RouteFile.HANDLE, List.of(file), file.routes()),
+          steps,
+          Set.of(),
+          mistakes);
+    }
+    throwIfAny(CamelErrors.withoutSecrets(camel, mistakes));
+    if (route == EditableRoute.APPLY) {
+      RequiredValues.addTo(
+          camel, added.stream().filter(step -> !onlyObserves(step)).toList(), false);
+    }
+    statements.addAll(guard.statements);
+    return guard.warnings();
+  }
+
+  /** Has Camel build the added steps without the original, which needs a whole process. */
+  void tryOut() {
+    file.routes().get(0).getInput().setUri("direct:copy-of-" + route.id);
+    file.routes().get(0).setOutputs(new ArrayList<>(outermost));
+    file.addTo(camel, outermost.isEmpty() ? List.of() : file.routes());
+  }
+
+  void addStepsTo(RouteDefinition original) {
+    Map<String, ProcessorDefinition<?>> current = new HashMap<>();
+    for (ProcessorDefinition<?> step : Steps.of(List.of(original))) {
+      current.put(step.getId(), step);
+      // The route and a doFinally are found only as parents.
+      current.put(step.getParent().getId(), step.getParent());
+    }
+    // The original may have gained a step with the id of an added one.
+    added.stream()
+        .filter(step -> current.containsKey(step.getId()))
+        .forEach(step -> step.setId(step.getId() + "-added"));
+    outermost.forEach(step -> insert(step, current));
+    original.setGroup("edited");
+    original.setDescription("Edited in %s. %s".formatted(file.path(), original.getDescription()));
+    original.addInterceptStrategy((context, step, target, next) -> wrap(step, target));
+  }
+
+  /** Puts a step directly before the original step that follows it in the copy, or else last. */
+  private static void insert(
+      ProcessorDefinition<?> step, Map<String, ProcessorDefinition<?>> current) {
+    ProcessorDefinition<?> next =
+        step.getParent().getOutputs().stream()
+            .dropWhile(other -> !other.equals(step))
+            .map(later -> current.get(later.getId()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    ProcessorDefinition<?> parent =
+        next == null ? current.get(step.getParent().getId()) : next.getParent();
+    if (parent == null) {
+      throw new StartupException(
+          Finding.at(
+              step,
+              "this step is inside a step that only a newer Twinbox has",
+              "Move it, or upgrade Twinbox."));
+    }
+    List<ProcessorDefinition<?>> steps = parent.getOutputs();
+    steps.add(next == null ? steps.size() : steps.indexOf(next), step);
+    step.setParent(parent);
+  }
+
+  private Processor wrap(NamedNode node, Processor target) {
+    if (!(node instanceof ProcessorDefinition<?> step) || !added.contains(step)) {
+      return target;
+    }
+    Processor guarded =
+        new GuardedStep(target, route == EditableRoute.APPLY, GuardedSteps.sqlFile(step));
+    // A condition has already swapped the variables for the steps inside it.
+    List<String> swapped = outermost.contains(step) ? variables : List.of();
+    return new WatchedStep(guarded, new AddedStep(route.id, swapped, onlyObserves(step)));
+  }
+
+  /** Returns whether no statement and no attribute can depend on a step. */
+  private boolean onlyObserves(ProcessorDefinition<?> step) {
+    List<ProcessorDefinition<?>> inside = Steps.withNested(List.of(step));
+    boolean setsVariable = inside.stream().anyMatch(SetVariableDefinition.class::isInstance);
+    return (setsVariable ? added.subList(added.indexOf(step), added.size()) : inside)
+        .stream()
+            .noneMatch(
+                other -> AddedStepCheck.isSql(other) || other instanceof SetHeaderDefinition);
+  }
+}

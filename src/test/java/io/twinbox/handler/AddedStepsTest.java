@@ -1,0 +1,258 @@
+package io.twinbox.handler;
+
+import static io.twinbox.handler.EditableRoute.APPLY;
+import static io.twinbox.handler.EditableRoute.CONSUME;
+import static io.twinbox.handler.EditableRoute.PUBLISH;
+import static io.twinbox.testing.Patience.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.twinbox.command.check.FolderCheck;
+import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.testing.TwinboxTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.camel.CamelContext;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Runs events through the steps that a folder adds to the built-in routes. */
+@Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
+class AddedStepsTest extends TwinboxTest {
+
+  private static final String FAILING = "{loggingLevel: WARN, message: '${properties:no.such.setting}'}";
+
+  @BeforeEach
+  void prepare() {
+    createTopicAndSubscription();
+    jdbc.execute(
+        "CREATE TABLE event_audit (outbox_id text); ALTER TABLE effect ADD CHECK (what <> 'fails')");
+  }
+
+  @Test
+  void theEditsOfTheManualWork(CapturedOutput output) throws Exception {
+    for (EditableRoute route : List.of(CONSUME, PUBLISH, APPLY)) {
+      write(route, route.newCopy());
+      CopyEdits.asInManual(route, topicDir);
+    }
+    List<Statement> statements = new ArrayList<>();
+    assertThat(FolderCheck.check(topicDir, jdbc.getDataSource(), warning -> {}, statements::add))
+        .isEmpty();
+    assertThat(statements).anyMatch(statement -> statement.file().endsWith("audit.sql"));
+    CamelContext camel =
+        start("dispatch,consume", "logging.level.root=INFO").getBean(CamelContext.class);
+
+    String id = put("event").toString();
+    put("fails", "{}", "ordered");
+    awaitRest();
+    assertThat(published())
+        .hasSize(2)
+        .allMatch(message -> message.getAttributesOrThrow("region").equals("europe-west1"));
+    publish("duplicate", Map.of("outbox_id", id));
+    awaitRest();
+
+    assertThat(effects()).containsExactly("event");
+    assertThat(jdbc.queryForList("TABLE event_audit", String.class)).containsExactly(id);
+    assertThat(output).contains("Received event " + id, "The built-in route apply is edited in");
+    assertThat(camel.getRoutesByGroup("edited")).hasSize(3);
+  }
+
+  @Test
+  void aFailingLogStepAtEveryPositionIsReportedAndChangesNothing(CapturedOutput output)
+      throws IOException {
+    assumeTrue(LocalBigQuery.MISSING == null);
+    Map<EditableRoute, List<String>> places = new HashMap<>();
+    for (EditableRoute route : EditableRoute.values()) {
+      String copy = route.newCopy();
+      // The last position of apply is after its transaction, and is refused.
+      for (CopyEdits.Position position :
+          CopyEdits.positions(copy).stream().skip(route == APPLY ? 1 : 0).toList()) {
+        copy =
+            position.insert(
+                "log: " + FAILING + "\n- setVariable: {name: pages, constant: ours}", copy);
+      }
+      write(route, copy);
+      for (Matcher step = Pattern.compile(FAILING, Pattern.LITERAL).matcher(copy); step.find(); ) {
+        places
+            .computeIfAbsent(route, key -> new ArrayList<>())
+            .add("%s.camel.yaml:%d failed".formatted(route.id, Finding.line(copy, step.start())));
+      }
+    }
+    topicFile(
+        "query.sql",
+        "SELECT id AS event_key, id AS payload, made AS watermark FROM shop.orders WHERE made >= @since AND made < @until");
+
+    int logged;
+    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+      String host = "bigquery.emulator.host=" + bigQuery.url();
+      stop(start("produce", host));
+      assertThat(count("produce_run WHERE error LIKE '%orders%'"))
+          .as("a failed run stays failed")
+          .isOne();
+      logged = output.length();
+      bigQuery.createTable(
+          "shop",
+          "orders",
+          "[{\"name\": \"id\", \"type\": \"STRING\"}, {\"name\": \"made\", \"type\": \"TIMESTAMP\"}]");
+      bigQuery.append(
+          "shop", "orders", List.of("{\"id\": \"a\", \"made\": \"2026-03-01T10:00:00Z\"}"));
+      start("produce", host);
+    }
+    start("dispatch,consume");
+    awaitRest();
+
+    assertThat(publishedTexts()).containsExactly("a");
+    assertThat(effects()).containsExactly("a");
+    String log = output.toString().substring(logged);
+    // An empty poll of the outbox may reach the end of publish first.
+    assertThat(log).contains(places.remove(PUBLISH));
+    places.values().forEach(lines -> assertThat(log).containsSubsequence(lines));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
+      APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
+      """)
+  void aFailingStepWithAnEffectIsRefusedOrKeepsTheEventUntilTheCopyIsDeleted(
+      EditableRoute route, int allowed, String step, CapturedOutput output) throws Exception {
+    List<String> events = new ArrayList<>();
+    for (CopyEdits.Position position : CopyEdits.positions(route.newCopy())) {
+      write(route, position.insert(step, route.newCopy()));
+      if (FolderCheck.check(topicDir, null, warning -> {}).isEmpty()) {
+        int logged = output.length();
+        put("event " + events.size());
+        events.add("event " + events.size());
+        ConfigurableApplicationContext pod =
+            start(
+                "dispatch,consume",
+                "twinbox.consume.max-attempts=1",
+                "twinbox.consume.check-statements=false");
+        eventually().until(() -> output.toString().substring(logged).contains("purpose"));
+        stop(pod);
+        assertThat(effects()).isEmpty();
+      }
+    }
+
+    Files.delete(route.fileIn(topicDir));
+    jdbc.execute("UPDATE transactional_inbox_dead_letter SET due_at = now(), replay = true");
+    start("dispatch,consume");
+
+    eventually().until(() -> count("transactional_inbox") == allowed);
+    assertThat(effects()).isEqualTo(events);
+  }
+
+  @Test
+  void aCopyWorksAfterItsOriginalHasGainedAStepAndChangedAStatement() throws IOException {
+    String current = PUBLISH.original().text();
+    String older =
+        current
+            .replace(CopyEdits.step("publish-settle", current).text(), "")
+            .replace("read-events.sql", "gone.sql");
+    String copy = CopiedYaml.of(new RouteSource("classpath", "older", older));
+    write(
+        PUBLISH,
+        CopyEdits.before(
+            "publish-send", "setHeader: {id: publish-settle, name: region, constant: eu}", copy));
+    start("dispatch,consume");
+
+    put("event");
+    awaitRest();
+
+    assertThat(published())
+        .singleElement()
+        .matches(message -> message.containsAttributes("region"));
+  }
+
+  @Test
+  void ownVariablesReachLaterAddedStepsButNotTheHandler() throws IOException {
+    topicFile("post.sql", "INSERT INTO effect VALUES (coalesce(:#${variable.kind}, 'unseen'))");
+    String copy =
+        CopyEdits.before(
+            "apply-transaction", "setVariable: {name: kind, header: type}", APPLY.newCopy());
+    write(
+        APPLY,
+        copy
+            + CopyEdits.step("apply-handle", copy)
+                .sibling(
+                    """
+        choice:
+            when:
+              - simple: ${variable.kind} == 'paid'
+                steps:
+                  - log: %s
+                  - to: sql:INSERT INTO effect VALUES (:#kind)?noop=true
+            otherwise:
+              steps:
+                - to: micrometer:counter:shop.others?tags=kind=${variable.kind}"""
+                        .formatted(FAILING)));
+    MeterRegistry meters = start("dispatch,consume").getBean(MeterRegistry.class);
+
+    put("1", "{\"type\": \"paid\"}", null);
+    put("2", "{\"type\": \"sent\"}", null);
+    awaitRest();
+
+    assertThat(effects()).containsExactly("paid", "unseen", "unseen");
+    assertThat(meters.get("shop.others").tag("kind", "sent").counter().count()).isOne();
+  }
+
+  @Test
+  void aCopyOfApplyIsReloadedWithTheHandler() throws Exception {
+    ConfigurableApplicationContext pod = start("dispatch,consume", "twinbox.reload=true");
+    write(
+        APPLY,
+        CopyEdits.before(
+            "apply-handle",
+            "to: sql:INSERT INTO effect VALUES ('added')?noop=true",
+            APPLY.newCopy()));
+    for (String event : List.of("first", "second")) {
+      assertThat(pod.getBean(HandlerReload.class).reload(pod.getBean(CamelContext.class)))
+          .isEmpty();
+      put(event);
+      awaitRest();
+      Files.deleteIfExists(APPLY.fileIn(topicDir));
+    }
+
+    assertThat(effects()).containsExactly("added", "first", "second");
+  }
+
+  @Test
+  void aFileThatTheCommandDidNotWriteStaysUnused(CapturedOutput output) throws IOException {
+    write(
+        PUBLISH,
+        CopyEdits.before(
+            "publish-send", "setHeader: {name: region, constant: eu}", PUBLISH.original().text()));
+
+    assertThat(start("dispatch").getBean(CamelContext.class).getRoutesByGroup("edited")).isEmpty();
+    assertThat(output)
+        .contains("publish.camel.yaml:1: this file is not used", "twinbox edit-route");
+  }
+
+  private void write(EditableRoute route, String text) throws IOException {
+    Files.writeString(route.fileIn(topicDir), text);
+  }
+
+  private void awaitRest() {
+    eventually().until(() -> count("pubsub_outbox_queue") == 0 && backlog() == 0);
+  }
+}

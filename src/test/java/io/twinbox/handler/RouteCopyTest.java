@@ -1,0 +1,182 @@
+package io.twinbox.handler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.command.check.ProjectCheck;
+import io.twinbox.config.TopicSettings;
+import io.twinbox.errors.Finding;
+import io.twinbox.errors.StartupException;
+import io.twinbox.serve.SampleProject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.camel.CamelContext;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Tests which copies of built-in routes are accepted. */
+class RouteCopyTest {
+
+  @TempDir Path project;
+  private Path dir;
+  private CamelContext camel;
+
+  @BeforeEach
+  void writeFolder() throws IOException {
+    dir = SampleProject.writeTo(project).path("orders/warehouse");
+    camel = TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anEditThatCouldSkipAnOriginalStepIsRefused(EditableRoute route) throws IOException {
+    String copy = route.newCopy();
+    assertThat(refusal(route, copy)).isEmpty();
+    assertThat(CopyEdits.steps(copy)).isNotEmpty();
+    for (CopyEdits.Step step : CopyEdits.steps(copy)) {
+      String text = step.text();
+      int line = Finding.line(copy, step.start());
+      Map<String, String> edits =
+          Map.of(
+              step.sibling("log: removed"),
+              "`%s` is missing".formatted(step.id()),
+              step.sibling("filter:\n    constant: false\n    steps:") + text.indent(6),
+              ":%d: the original step".formatted(line + 3),
+              step.sibling("stop: {}") + text,
+              ":%d: `stop` cannot be added".formatted(line),
+              step.sibling("setBody: {constant: x}") + text,
+              ":%d: `setBody` cannot be added".formatted(line),
+              step.sibling("filter: {constant: false}") + text,
+              route.id + ".camel.yaml:",
+              text.replaceFirst("( +)id: .*\n", "$0$1disabled: true\n"),
+              ":%d: the original step `%s` was changed".formatted(line, step.id()),
+              text + text,
+              route.id + ".camel.yaml:");
+      for (Map.Entry<String, String> edit : edits.entrySet()) {
+        assertThat(refusal(route, copy.replace(text, edit.getKey())))
+            .as(edit.getKey())
+            .contains(edit.getValue());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+      produce-pages   | log: '${variable.pages.hasNext}'                       | is not available
+      publish-send    | log: '${body.clear()}'                                 | is not available
+      publish-send    | log: '${body[0].message}'                              | is not available
+      publish-send    | to: 'micrometer:counter:n?increment=${body.remove(0)}' | is not available
+      consume-attempt | setVariable: {name: a, simple: '${setHeader(a,b)}'}    | is not available
+      consume-attempt | log: '${uppercase(${exchange.setRouteStop(true)})}'    | is not available
+      consume-attempt | choice: {when: [{simple: '${bean:x}', steps: [log: a]}]} | is not available
+      consume-attempt | setVariable: {name: a, method: {ref: inbox}}           | `method` cannot be added
+      publish-send    | setVariable: {name: 'global:lastKey', constant: z}     | plain variable
+      consume-attempt | setHeader: {name: amount, constant: 1}                 | before the step `publish-send`
+      publish-settle  | setHeader: {name: region, constant: 1}                 | before the step `publish-send`
+      publish-send    | setHeader: {name: CAMELSqlQuery, constant: SELECT 1}   | cannot be the name
+      publish-send    | setHeader: {name: outbox_id, constant: 1}              | cannot be the name
+      apply-handle    | to: direct:handle                                      | this endpoint cannot be added
+      apply-handle    | to: micrometer:counter:twinbox.inbox.dead              | Twinbox does not use
+      apply-once      | to: sql:SELECT 1?noop=true                             | outside the step `apply-once`
+      apply-handle    | to: sql:SELECT 1                                       | `noop: true`
+      apply-handle    | to: sql:SELECT 1?noop=true&outputHeader=amount         | `noop: true`
+      apply-handle    | to: sql:COMMIT?noop=true                               | ends the message's transaction
+      """)
+  void anAddedStepThatCouldAffectOtherStepsIsRefusedWithItsLine(
+      String before, String step, String problem) throws IOException {
+    EditableRoute route = EditableRoute.named(before.split("-", 2)[0]).orElseThrow();
+    String copy = CopyEdits.before(before, step, route.newCopy());
+
+    assertThat(refusal(route, copy))
+        .contains(".camel.yaml:%d: ".formatted(Finding.line(copy, copy.indexOf(step))), problem);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anEditorMayRewriteTheNotation(EditableRoute route) throws IOException {
+    String copy =
+        route
+            .newCopy()
+            .replaceAll("( +)uri: direct:(.*)", "$1parameters: {name: $2}\n$1uri: direct")
+            .replaceAll("description: .*", "description: Ours");
+
+    assertThat(
+            refusal(route, "\uFEFF" + new Yaml().dump(new Yaml().load(copy)).replace("\n", "\r\n")))
+        .isEmpty();
+  }
+
+  @Test
+  void theStepIdsThatCopiesDependOnStillExist() {
+    Map.of(
+            EditableRoute.PRODUCE,
+            "start-run if-started try query limit-events pages next-page unless-paused queue-events advance-watermark finally finish-run log",
+            EditableRoute.PUBLISH,
+            "poll-strategy if-any read claim-size send settle",
+            EditableRoute.CONSUME,
+            "attempt",
+            EditableRoute.APPLY,
+            "transaction once handle")
+        .forEach(
+            (route, ids) ->
+                assertThat(route.newCopy())
+                    .containsSubsequence(
+                        Stream.of(ids.split(" "))
+                            .map(id -> "id: %s-%s\n".formatted(route.id, id))
+                            .toList()));
+  }
+
+  @Test
+  void aCopyInAFolderThatDoesNotRunTheRouteIsRefused() throws IOException {
+    for (EditableRoute route : EditableRoute.values()) {
+      Files.writeString(route.fileIn(dir), route.newCopy());
+    }
+
+    assertThat(ProjectCheck.check(List.of(dir)))
+        .extracting(Finding::problem)
+        .containsExactly(
+            "this folder does not run the route produce",
+            "this folder does not run the route publish");
+  }
+
+  @Test
+  void anAddedAttributeCannotBePartOfAMessageKey() throws IOException {
+    Path topic = dir.getParent();
+    Files.writeString(
+        EditableRoute.PUBLISH.fileIn(topic),
+        CopyEdits.before(
+            "publish-send",
+            "setHeader: {name: ref, simple: '${exchangeId}'}",
+            EditableRoute.PUBLISH.newCopy()));
+    assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
+
+    Files.writeString(
+        dir.resolve("topic.properties"), "topic.name=orders\ntwinbox.consume.key=attributes.ref");
+
+    assertThat(ProjectCheck.check(List.of(topic)))
+        .singleElement()
+        .asString()
+        .contains("warehouse has this attribute in its message key");
+  }
+
+  private String refusal(EditableRoute route, String copy) throws IOException {
+    Files.writeString(route.fileIn(dir), copy);
+    try {
+      new RouteCopy(camel, route, dir).guard(TopicCheck.NO_DATABASE, null);
+      return "";
+    } catch (StartupException e) {
+      return e.getMessage();
+    }
+  }
+}
