@@ -15,7 +15,8 @@ import java.util.Map;
 public record StateName(String column, Map<String, String> when, String pattern, String text) {
 
   private static final StateName MADE = prefix("call_state", "carried out", "made");
-  private static final StateName NOT_MADE = prefix("call_state", "not carried out", "not made");
+  private static final StateName NO_EFFECT =
+      prefix("call_state", "not carried out", "without effect");
   private static final StateName DEAD_EVENT =
       new StateName("state", Map.of("part", "outbox"), "^dead$", "dead event");
   private static final StateName DEAD_LETTER = state("dead", "dead letter");
@@ -31,6 +32,10 @@ public record StateName(String column, Map<String, String> when, String pattern,
           prefix("outbox", "rejected by Pub/Sub,", "failing. Pub/Sub has rejected it, and it"),
           prefix("inbox", "waits for", "held back by"),
           prefix("inbox", "failed,", "failing, and"),
+          prefix(
+              "inbox",
+              "dead letter whose call was not made",
+              "dead letter whose call had no effect"),
           prefix("inbox", "not received yet", "not received"));
 
   /** Returns the names to apply to an operation's rows, in order. A user's own has none. */
@@ -62,9 +67,9 @@ public record StateName(String column, Map<String, String> when, String pattern,
               state("dead in the outbox", "dead event"),
               DEAD_LETTER,
               MADE,
-              NOT_MADE);
-      case "failures" -> List.of(DEAD_EVENT, DEAD_LETTER, MADE, NOT_MADE);
-      case "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NOT_MADE);
+              NO_EFFECT);
+      case "failures" -> List.of(DEAD_EVENT, DEAD_LETTER, MADE, NO_EFFECT);
+      case "inbox-dead", "inbox-failing", "inbox-discarded" -> List.of(MADE, NO_EFFECT);
       default -> List.of();
     };
   }
