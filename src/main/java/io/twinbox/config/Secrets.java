@@ -142,6 +142,11 @@ public final class Secrets extends DefaultPropertiesParser {
         .toList();
   }
 
+  /** Returns the values of the secret settings that routes have read so far. */
+  public List<String> secretTexts() {
+    return values.values().stream().filter(Value::isSecret).map(Value::text).toList();
+  }
+
   /** Replaces each secret in an error's text with the name of its setting. */
   public String hide(String error) {
     String hidden = error;
