@@ -303,6 +303,10 @@ CREATE TABLE transactional_inbox_call (
   settings_version text,
   -- Whether the last attempt sent nothing only because it had other settings.
   settings_changed boolean NOT NULL DEFAULT false,
+  -- The status and the beginning of the error response to the last request, without credentials. It is only shown, and
+  -- decides nothing.
+  refusal text,
+  refused_at timestamptz,
   CONSTRAINT transactional_inbox_call_pkey PRIMARY KEY (consumer, idempotency_key)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000);
 CREATE TRIGGER transactional_inbox_call_forget_lookups BEFORE UPDATE ON transactional_inbox_call FOR EACH ROW WHEN (new.lookups IS NOT NULL OR new.kept_rows IS NOT NULL) EXECUTE FUNCTION call_forget_lookups();
@@ -590,7 +594,7 @@ LEFT JOIN (VALUES
    'These messages have not been attempted. Their error says what to check. Replay those that should be applied, by their ids, and discard the others.',
    'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
   ('refused', 'inbox-replay, call-repeat, inbox-discard',
-   'None of the calls of these messages was made. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
+   'The calls of these messages had no effect. If the service gave a reason, the operation payload shows it. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
    'dead letter whose call was not made. Run inbox-replay, call-repeat or inbox-discard'),
   ('carried out', 'inbox-replay, call-answer',
    'The calls of these messages were made, and their responses are stored. Fix the handler and replay the messages, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
@@ -1672,7 +1676,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
 --   Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
---   Defined in V20, V26, V38, V42, V51, V55.
+--   Defined in V20, V26, V38, V42, V51, V55, V59.
 
 -- twinbox_report_routes(its_process uuid, stopped text[], login text) RETURNS void
 --   Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.

@@ -6,6 +6,9 @@ SET answer = coalesce(answer, :#response),
     open_calls = CASE WHEN :#notCarriedOut AND :#callBegan = ANY (running) THEN greatest(open_calls - 1, 0) ELSE open_calls END,
     partly_done = partly_done OR :#partlyDone AND open_calls > 0,
     final_error = coalesce(final_error, CASE WHEN at_most_once AND :#dead AND NOT :#notCarriedOut THEN left(:#reason, 4000) END),
+    -- An attempt without a request passes NULL, which keeps the last refusal. One that was not refused passes '', which clears it.
+    refusal = nullif(coalesce(:#refusal, refusal), ''),
+    refused_at = CASE CAST(:#refusal AS text) <> '' WHEN true THEN now() WHEN false THEN NULL ELSE refused_at END,
     running = array_remove(running, :#callBegan)
 WHERE consumer = :#${properties:twinbox.consumer}
   AND idempotency_key = :#key

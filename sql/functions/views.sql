@@ -33,7 +33,7 @@ LEFT JOIN (VALUES
    'These messages have not been attempted. Their error says what to check. Replay those that should be applied, by their ids, and discard the others.',
    'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
   ('refused', 'inbox-replay, call-repeat, inbox-discard',
-   'None of the calls of these messages was made. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
+   'The calls of these messages had no effect. If the service gave a reason, the operation payload shows it. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
    'dead letter whose call was not made. Run inbox-replay, call-repeat or inbox-discard'),
   ('carried out', 'inbox-replay, call-answer',
    'The calls of these messages were made, and their responses are stored. Fix the handler and replay the messages, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',

@@ -3,6 +3,7 @@ import { Console, run, useRows } from './api.js';
 import { React, h, router, ui } from './lib.js';
 import { empty, eventLink, leftOut, link, loaded, problemAlert, stateLabel, storedId, utc } from './parts.js';
 import { RepairButtons } from './repair.js';
+import { Reveal } from './reveal.js';
 
 /** @import {Answer, Row} from './api.js' */
 
@@ -97,6 +98,7 @@ function Progress({ row, isHere }) {
       row.next_attempt_at && h('p', null, `The next attempt is at ${utc(row.next_attempt_at)}.`),
       row.call_state && h('p', null, `The state of its call: ${row.call_state}.`, row.idempotency_key && !row.at_most_once
         && h(React.Fragment, null, ' Its idempotency key is ', h('code', null, row.idempotency_key), ', plus any suffix that call.camel.yaml adds.')),
+      row.call_state && stored && isHere && h(Reveal, { id: stored, what: 'what the service said' }),
       row.repairs && !isHere && h('p', null, `To repair it, open the console of the topic ${row.topic}.`),
       row.repairs && isHere && h(RepairButtons, { failure: row, consumer: stored ? row.consumer : '', chosen: [stored ?? row.event] }),
       row.discarded_at && isHere && !isCancelled && h('p', null, link('audit', { ids: stored ?? row.event }, 'Who discarded it, and why'))));

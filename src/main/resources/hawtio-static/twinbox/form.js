@@ -1,7 +1,8 @@
 // The form that runs an operation. It shows a dry run, asks for a reason, commits, and then shows the outcome.
 import { Console, run, useRows } from './api.js';
 import { React, h, ui } from './lib.js';
-import { leftOut, loaded, number, plural, problemAlert, rowsTable, stateLabel, storedId, viewOnly } from './parts.js';
+import { leftOut, loaded, number, plural, problemAlert, rowsTable, stateLabel, storedId, utc, viewOnly } from './parts.js';
+import { Reveal } from './reveal.js';
 
 /** @import {Answer, Field, Operation, Result, Values} from './api.js' */
 
@@ -52,8 +53,19 @@ function summary(operation, result, committed) {
     : `${plural(retried, 'message')} ${committed ? 'will' : 'would'} be tried again.`;
 }
 
-/** @param {Result} result */
-const rows = (result) => (result.rows.length ? rowsTable('Result', result.rows) : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
+/** @type {Record<string, import('./parts.js').Cell>} */
+const REJECTED = {
+  'Event key': (row) => row.event_key,
+  Reason: (row) => row.reason,
+  'Last seen': (row) => utc(row.last_seen_at),
+  Watermark: (row) => utc(row.watermark ?? ''),
+  Row: (row) => h('div', { key: row.id }, h('code', { className: 'twinbox-name' }, row.id), h(Reveal, { id: row.id, what: 'the row' })),
+};
+
+/** @type {(result: Result, operation: Operation) => React.ReactNode} */
+const rows = (result, { builtIn, name }) => (result.rows.length
+  ? rowsTable('Result', result.rows, builtIn && name === 'produce-rejects' ? REJECTED : undefined)
+  : h('p', { className: 'twinbox-subtle' }, 'No rows.'));
 
 /**
  * @param {{operation: Operation, consumer: string, initial?: Values, given?: Values, danger?: boolean, brief?: boolean, action?: (count: number) => string, close?: () => void, done?: () => void}} props
@@ -112,7 +124,7 @@ export function OperationForm({ operation, consumer, initial, given = {}, danger
           ? `This would ${planned[0].toLowerCase()}${planned.slice(1)}`
           : summary(operation, result, committed),
       }, !committed && (asks ? 'Nothing has changed yet.' : 'There is nothing to commit.')),
-      !brief && !((result.changed || reasonField) && figures(result)) && rows(result),
+      !brief && !((result.changed || reasonField) && figures(result)) && rows(result, operation),
       leftOut(result),
       notes(result),
       committed && result.repair && h(Outcome, { repair: result.repair.number })),

@@ -1,5 +1,6 @@
 package io.twinbox.command;
 
+import com.google.common.collect.Maps;
 import io.twinbox.command.cli.Databases;
 import io.twinbox.command.cli.Lines;
 import io.twinbox.command.cli.Selector;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -290,6 +292,14 @@ final class OperationCommand implements Callable<Integer> {
   private void print(Result result, boolean commit, PrintWriter out, PrintWriter err) {
     StateName.of(file).forEach(name -> result.rows().forEach(name::applyTo));
     result.rows().forEach(this::adaptForPeople);
+    if (file.isBuiltIn() && file.name().equals("payload")) {
+      // Most payloads have no call and were not rejected, so leave out the empty columns.
+      Set<String> filled = new LinkedHashSet<>(List.of("payload", "attributes"));
+      result
+          .rows()
+          .forEach(row -> filled.addAll(Maps.filterValues(row, Objects::nonNull).keySet()));
+      result.rows().forEach(row -> row.keySet().retainAll(filled));
+    }
     Set<String> advice = new LinkedHashSet<>();
     if (file.isBuiltIn() && file.name().equals("overview")) {
       for (Map<String, Object> row : result.rows()) {

@@ -155,6 +155,7 @@ public class DeadLetters implements Processor {
     letter.put("notCarriedOut", delivery.call.notCarriedOut);
     letter.put("partlyDone", delivery.call.partlyDone);
     letter.put("response", delivery.call.notCarriedOut ? null : delivery.call.response);
+    letter.put("refusal", delivery.call.refusal);
     letter.put("reason", reason(step, cause));
     letter.put("attempts", retry == Retry.COUNTED || retry == Retry.NEVER ? 1 : 0);
     letter.put("dead", retry == Retry.NEVER);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.local.InvoicesSample;
 import io.twinbox.local.bigquery.LocalBigQuery;
+import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -64,6 +66,7 @@ class ConsoleInBrowserTest extends TwinboxTest {
         followAnOrder();
         repairTheGroups();
         settleAGroupOfMails();
+        readARejectedRow();
 
         balanceTheLedger();
         pauseAndResume();
@@ -74,6 +77,43 @@ class ConsoleInBrowserTest extends TwinboxTest {
         see("INC-7", "inbox_discard", "payload", "accept_changed");
         press("Camel");
         see(firstStepsOfAllRoutes().toArray(String[]::new));
+        assertThat(errors()).isEmpty();
+      }
+    } finally {
+      browser.quit();
+    }
+  }
+
+  @Test
+  void anOperatorCanReadWhyAServiceRefusedACall() throws IOException {
+    browser = Chromium.start();
+    try (LocalProvider provider = new LocalProvider(0)) {
+      String reason = "{\"message\": \"The postal code %s is not valid\", \"sent\": \"Bearer %s\"}";
+      provider.answerWith(request -> new Answer(422, reason.formatted(MARKUP, "sk_4eC39HqLyjWD")));
+      topicFile(
+          "call.camel.yaml",
+          """
+          - from:
+              uri: direct:call
+              steps:
+                - setHeader: {name: Authorization, simple: 'Bearer ${properties:provider.key}'}
+                - to: '{{provider.url}}/charges?finalStatusCodes=422'
+          """);
+      createTopicAndSubscription();
+      jdbc.execute("SELECT outbox_put('orders', '{}', event_key => 'INV-1')");
+      try (TwinboxProcess twinbox =
+          configure(TwinboxProcess.classes("refusal"), "dispatch,consume,maintain")
+              .with("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "sk_4eC39HqLyjWD")
+              .with("BIGQUERY_EMULATOR_HOST", provider.url())
+              .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
+              .with("TWINBOX_OPERATE_SHOW_PAYLOADS", "true")
+              .start()) {
+        browser.get("http://127.0.0.1:%d/actuator/hawtio".formatted(twinbox.ready().port()));
+        press("Failures");
+        see("The service answered 422", "call without effect");
+        press("INV-1");
+        press("Show what the service said");
+        see(reason.formatted(MARKUP, "(hidden)"));
         assertThat(errors()).isEmpty();
       }
     } finally {
@@ -103,6 +143,18 @@ class ConsoleInBrowserTest extends TwinboxTest {
     see("no account for C-182 " + MARKUP, "Waits for E-182" + MARKUP);
     press("Show payload");
     see("event 182" + MARKUP);
+  }
+
+  private void readARejectedRow() {
+    jdbc.update(
+        "INSERT INTO produce_reject VALUES (gen_random_uuid(), 'orders', 'orders-source', NULL, 'event_key is NULL', convert_to(?, 'UTF8'))",
+        "row " + MARKUP);
+    press("Operations");
+    press("produce-rejects");
+    find(By.id("twinbox-limit")).sendKeys(Keys.ENTER);
+    press("Show the row");
+    see("row " + MARKUP);
+    jdbc.update("DELETE FROM produce_reject");
   }
 
   private void repairTheGroups() {

@@ -19,6 +19,9 @@ public final class CallOutcome {
   /** The response that the handler receives, or null if there is none. */
   public String response;
 
+  /** The service's error response. "" clears that of an earlier attempt, and null keeps it. */
+  public String refusal;
+
   /**
    * Whether this attempt certainly had no effect at the external service. An earlier attempt may
    * still have had one. If true, the response is not stored, so the next attempt runs the call

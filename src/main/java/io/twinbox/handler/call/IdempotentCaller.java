@@ -274,6 +274,8 @@ public class IdempotentCaller {
                   ? ""
                   : ". It asked to wait, with Retry-After" + permit.describePause())
               + (outcome.partlyDone ? SAFE_TO_REPLAY : ""));
+    } finally {
+      outcome.refusal = call.refusal();
     }
   }
 }

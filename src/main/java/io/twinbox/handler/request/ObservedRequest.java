@@ -2,11 +2,13 @@ package io.twinbox.handler.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.twinbox.config.Secrets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.camel.http.base.HttpOperationFailedException;
@@ -17,6 +19,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.http.io.support.ClassicResponseBuilder;
@@ -38,6 +41,11 @@ public final class ObservedRequest {
   /** Tokens reserve no memory, because other calls wait for them. So they have a low limit. */
   private static final DataSize MAX_TOKEN_RESPONSE = DataSize.ofKilobytes(256);
 
+  private static final int MAX_REFUSAL_LENGTH = 4096;
+
+  /** The statuses whose responses are about credentials. */
+  private static final Set<Integer> DENIED = Set.of(401, 403, 407);
+
   /** The current request, kept per thread because Camel passes no exchange to the HTTP client. */
   static final ThreadLocal<ObservedRequest> CURRENT = new ThreadLocal<>();
 
@@ -50,6 +58,9 @@ public final class ObservedRequest {
   private String tokenResponse;
   private HttpOperationFailedException errorResponse;
   private String tooLarge;
+
+  /** The request as it was sent, with the credentials that the HTTP client has added. */
+  private ClassicHttpRequest sent;
 
   ObservedRequest(Consumer<ClassicHttpRequest> beforeSending, LongConsumer reserveHeap) {
     this.beforeSending = beforeSending;
@@ -74,6 +85,29 @@ public final class ObservedRequest {
     return errorResponse;
   }
 
+  /** Returns the error response as it may be stored, or "" if there was none. */
+  String refusal(Secrets settings) {
+    if (errorResponse == null) {
+      return "";
+    }
+    String status = "HTTP " + errorResponse.getStatusCode();
+    String withoutBody = status + " (the body is not stored, because it may contain credentials)";
+    try {
+      SentCredentials credentials = new SentCredentials(sent, settings.secretTexts());
+      if (DENIED.contains(errorResponse.getStatusCode()) || credentials.asksForToken()) {
+        return withoutBody;
+      }
+      // PostgreSQL cannot store NUL or half a surrogate pair, and terminals obey control codes.
+      return (status
+              + "\n"
+              + credentials.hideIn(errorResponse.getResponseBody(), MAX_REFUSAL_LENGTH))
+          .replaceAll("[\\p{Cc}\\p{Cs}&&[^\n\t]]", " ");
+    } catch (IOException | RuntimeException e) {
+      // The credentials are unknown, which must not change the call's outcome.
+      return withoutBody;
+    }
+  }
+
   /** Describes a response that was too large, of which Camel got only the beginning, or null. */
   String tooLarge() {
     return tooLarge;
@@ -82,7 +116,9 @@ public final class ObservedRequest {
   /** Returns an interceptor that tracks whether a request is connecting (TCP, proxy or TLS). */
   static ExecChainHandler connecting(boolean begins) {
     return (request, scope, chain) -> {
-      CURRENT.get().connecting = begins;
+      ObservedRequest current = CURRENT.get();
+      current.connecting = begins;
+      current.sent = current.awaitsToken ? current.sent : request;
       return chain.proceed(request, scope);
     };
   }
@@ -120,6 +156,10 @@ public final class ObservedRequest {
     method = request.getMethod();
     hasBody = request.getEntity() != null;
     beforeSending.accept(request);
+    if (hasBody && !request.getEntity().isRepeatable()) {
+      // After a refusal, the body is read again to find its credentials.
+      request.setEntity(new BufferedHttpEntity(request.getEntity()));
+    }
     Answer answer = send(request, chain, new Transfer(scope, limit, reserveHeap));
     if (answer.body.excess() != null) {
       tooLarge =

@@ -3,6 +3,7 @@ package io.twinbox.handler.request;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.twinbox.config.Edition;
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
@@ -101,6 +102,9 @@ public final class RequestSequence {
 
   /** The host to name in error messages, or null if the request did not use CamelHttpUri. */
   private String chosenHost;
+
+  private ObservedRequest lastRequest;
+  private String refusal;
 
   private Throttle throttle = new Throttle() {};
 
@@ -259,6 +263,14 @@ public final class RequestSequence {
     return hasRequested || hasSetBody;
   }
 
+  /**
+   * Returns the error response to a failed call's last request. It is "" if there is none, and null
+   * if no request was attempted. It may contain personal data, so it is never part of an error.
+   */
+  public String refusal() {
+    return refusal;
+  }
+
   /** Ends the call, and throws a {@link CallException} if it has failed. */
   void end(Exchange exchange) {
     Exception failure = fatal == null ? exchange.getException() : fatal;
@@ -270,6 +282,9 @@ public final class RequestSequence {
       }
     } catch (RuntimeException e) {
       failure = failLocally(e);
+    }
+    if (lastRequest != null) {
+      refusal = failure == null ? "" : lastRequest.refusal(Secrets.of(exchange.getContext()));
     }
     if (failure != null) {
       String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
@@ -367,6 +382,7 @@ public final class RequestSequence {
 
     void end() {
       ObservedRequest.CURRENT.remove();
+      lastRequest = localFailure == null ? observed : lastRequest;
       recordOutcome();
       if (observed.tooLarge() != null && !options.ignoresBody()) {
         withholdResponse();

@@ -307,6 +307,8 @@ class CallTest extends TwinboxTest {
 
     assertThat(reasonOfDeadLetter())
         .endsWith("call.camel.yaml:16: The service answered 402: card_declined");
+    assertThat(count("transactional_inbox_call WHERE refusal LIKE 'HTTP 402%card_declined%'"))
+        .isOne();
     assertThat(provider.requests()).extracting(Request::key).containsExactly("INV-1", "INV-1");
     provider.answerWith(request -> request.key().equals("INV-1") ? new Answer(402, "") : null);
     repair("call_repeat(array_agg(id), false, 'new card')");

@@ -93,6 +93,10 @@ class OpenCallsTest extends TwinboxTest {
 
   /** Records a failed attempt, as dead-letter.camel.yaml does. */
   private void end(String key, CallRecord attempt, boolean notCarriedOut) {
+    end(key, attempt, notCarriedOut, null);
+  }
+
+  private void end(String key, CallRecord attempt, boolean notCarriedOut, String refusal) {
     JdbcClient.create(as("consume"))
         .sql(
             SqlResources.read("sql/call/end.sql")
@@ -100,6 +104,7 @@ class OpenCallsTest extends TwinboxTest {
                 .replace(":#", ":"))
         .param("key", key)
         .param("response", null, Types.VARCHAR)
+        .param("refusal", refusal, Types.VARCHAR)
         .param("notCarriedOut", notCarriedOut)
         .param("partlyDone", false)
         .param("dead", true)
@@ -423,6 +428,20 @@ class OpenCallsTest extends TwinboxTest {
                 new RouteVersion("route", true, null),
                 "settings"))
         .isNull();
+  }
+
+  @Test
+  void aRefusalIsNoResponseAndLastsUntilTheNextRequest() {
+    store("card", 1, 1, "tomorrow");
+    end("card", begin("card"), true, "HTTP 422");
+    end("card", begin("card"), true, null);
+    assertThat(count("transactional_inbox_call WHERE refusal = 'HTTP 422' AND refused_at < now()"))
+        .isOne();
+    assertThat(callState()).isEqualTo("not carried out");
+
+    end("card", begin("card"), false, "");
+    assertThat(count("transactional_inbox_call WHERE num_nulls(answer, refusal, refused_at) = 3"))
+        .isOne();
   }
 
   @Test

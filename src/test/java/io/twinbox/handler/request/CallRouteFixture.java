@@ -47,6 +47,7 @@ abstract class CallRouteFixture {
   Path topicDir;
   String payload;
   boolean atMostOnce;
+  RequestSequence sequence;
 
   /** The rows, as JSON, that every SQL query in the call route returns. */
   String rows;
@@ -120,9 +121,8 @@ abstract class CallRouteFixture {
             .setData(ByteString.copyFromUtf8(payload))
             .putAllAttributes(attributes)
             .build();
-    return route.run(
-        request -> Messages.copy(message, request),
-        new RequestSequence(key, maybeBusy, atMostOnce, query -> rows));
+    sequence = new RequestSequence(key, maybeBusy, atMostOnce, query -> rows);
+    return route.run(request -> Messages.copy(message, request), sequence);
   }
 
   String call(String steps, Map<String, String> attributes) {
