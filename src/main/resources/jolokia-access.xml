@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- What a login can do in Hawtio: look at everything except the JVM's settings, run the operations, and start and stop routes.
-     No message bodies, no heap dumps, no change of routes or loggers. io.twinbox.operate.Viewer narrows this for those who may only look. -->
+     No message bodies, no heap dumps, no change of routes or loggers. io.twinbox.operate.Viewer narrows this for those who may only look,
+     and adds the tracer in the local run. -->
 <restrict>
   <!-- A link cannot run an operation. -->
   <http>
@@ -48,5 +49,20 @@
       <operation>dump*</operation>
       <operation>extendedInformation*</operation>
     </mbean>
+    <!-- The tab Exchanges: ids and durations -->
+    <mbean>
+      <name>org.apache.camel:type=services,name=DefaultAsyncProcessorAwaitManager*,*</name>
+      <operation>browse()</operation>
+    </mbean>
+    <mbean>
+      <name>org.apache.camel:type=services,name=DefaultInflightRepository*,*</name>
+      <operation>browse()</operation>
+    </mbean>
   </allow>
+  <!-- Hawtio offers a tab for each of these, which would wait for ever for a forbidden operation. -->
+  <filter>
+    <mbean>org.apache.camel:type=tracer,*</mbean>
+    <mbean>jdk.management.jfr:*</mbean>
+    <mbean>org.springframework.boot:type=Endpoint,*</mbean>
+  </filter>
 </restrict>

@@ -10,6 +10,7 @@ import org.jolokia.server.core.config.Configuration;
 import org.jolokia.server.core.http.AgentServlet;
 import org.jolokia.server.core.service.api.Restrictor;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -17,7 +18,9 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.Resource;
@@ -62,12 +65,19 @@ class Hawtio {
 
   @Bean
   @ConditionalOnAvailableEndpoint(Jolokia.class)
-  ServletRegistrationBean<AgentServlet> jolokia(Environment environment) {
+  ServletRegistrationBean<AgentServlet> jolokia(
+      Environment environment, ApplicationContext beans, ServerProperties server) {
+    // Only the local run has this bean. A separate management port ignores server.address.
+    boolean mayTrace =
+        beans.containsBean("localTracing")
+            && server.getAddress() != null
+            && server.getAddress().isLoopbackAddress()
+            && ManagementPortType.get(environment) == ManagementPortType.SAME;
     AgentServlet agent =
         new AgentServlet() {
           @Override
           protected Restrictor createRestrictor(Configuration settings, LogHandler log) {
-            return new Viewer.Restricted(super.createRestrictor(settings, log));
+            return new Viewer.Restricted(super.createRestrictor(settings, log), mayTrace);
           }
         };
     ServletRegistrationBean<AgentServlet> servlet =

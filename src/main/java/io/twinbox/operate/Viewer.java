@@ -70,8 +70,11 @@ final class Viewer {
             .formatted(JmxOperations.login()));
   }
 
-  /** Restricts the JMX requests that read-only users can make through Jolokia. */
-  record Restricted(Restrictor policy) implements Restrictor {
+  /**
+   * Restricts the JMX requests that read-only users can make through Jolokia. With {@code
+   * mayTrace}, everybody else may also use Hawtio's tab Trace.
+   */
+  record Restricted(Restrictor policy, boolean mayTrace) implements Restrictor {
 
     private static final Set<RequestType> TYPES =
         Set.of(RequestType.VERSION, RequestType.LIST, RequestType.SEARCH, RequestType.READ);
@@ -84,7 +87,15 @@ final class Viewer {
         Map.of(
             "io.twinbox:Console", Set.of("describe", "run", "otherTopics"),
             "org.apache.camel:context", Set.of("dumpRoutesAsXml()", "dumpRoutesStatsAsXml"),
+            "org.apache.camel:services", Set.of("browse()"),
             "org.apache.camel:routes", Set.of("dumpRouteAsXml()", "dumpRouteStatsAsXml()"));
+
+    private static final Set<String> TRACE_OPERATIONS =
+        Set.of("setEnabled", "dumpAllTracedMessagesAsXml()");
+
+    private boolean isOpenTracer(ObjectName bean) {
+      return mayTrace && !isCurrentUser() && "BacklogTracer".equals(bean.getKeyProperty("name"));
+    }
 
     @Override
     public boolean isOperationAllowed(ObjectName bean, String operation) {
@@ -93,12 +104,14 @@ final class Viewer {
         // Throw instead of returning false, so that Hawtio shows the reason to the user.
         throw refusal();
       }
-      return policy.isOperationAllowed(bean, operation);
+      return (isOpenTracer(bean) && TRACE_OPERATIONS.contains(operation))
+          || policy.isOperationAllowed(bean, operation);
     }
 
     @Override
     public boolean isAttributeWriteAllowed(ObjectName bean, String attribute) {
-      return !isCurrentUser() && policy.isAttributeWriteAllowed(bean, attribute);
+      return (isOpenTracer(bean) && attribute.startsWith("Body"))
+          || (!isCurrentUser() && policy.isAttributeWriteAllowed(bean, attribute));
     }
 
     @Override
@@ -128,7 +141,7 @@ final class Viewer {
 
     @Override
     public boolean isObjectNameHidden(ObjectName bean) {
-      return policy.isObjectNameHidden(bean);
+      return !isOpenTracer(bean) && policy.isObjectNameHidden(bean);
     }
 
     @Override

@@ -96,6 +96,8 @@ class LoginInBrowserTest extends TwinboxTest {
 
     click("Camel");
     see("(ID: retention");
+    click("Exchanges");
+    see("No blocked exchanges");
     click("Routes");
     find(By.cssSelector("tbody input[type=checkbox]")).click();
     click("Stop");
