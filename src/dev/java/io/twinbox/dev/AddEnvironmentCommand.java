@@ -68,7 +68,7 @@ final class AddEnvironmentCommand implements Callable<Integer> {
     Matcher module = MODULE.matcher(Environment.withoutComments(first.dir().resolve("main.tf")));
     if (!new SharedFiles(project).exist() || !module.find()) {
       throw new IllegalArgumentException(
-          "%s lacks deploy/twinbox, or a deploy/main.tf with the module twinbox. Pass a project that init has created."
+          "%s lacks deploy/twinbox, or a deploy/main.tf with the module twinbox. Pass a project that init has created. If it has no deployment, add one with init --kubernetes or init --cloud-run."
               .formatted(Folders.absolute(project)));
     }
     if (Files.exists(dir)) {

@@ -86,6 +86,12 @@ final class InitCommand implements Callable<Integer> {
       description = "In an existing project, add the deployment for Kubernetes")
   private boolean kubernetes;
 
+  @Option(
+      names = "--no-deploy",
+      description =
+          "Write no deployment files, as for a project that runs with serve. You can add them later with --kubernetes or --cloud-run")
+  private boolean noDeploy;
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
@@ -93,14 +99,23 @@ final class InitCommand implements Callable<Integer> {
     if (Files.isRegularFile(project)) {
       throw new IllegalArgumentException(project + " is a file. Pass a folder.");
     }
+    if (noDeploy
+        && hasAny(
+            "--google-project",
+            "--region",
+            "--new-cluster",
+            "--own-database",
+            "--cloud-run",
+            "--kubernetes")) {
+      throw new IllegalArgumentException(
+          "--no-deploy writes no deployment, so it goes only with --topic, --consumer and --query.");
+    }
     if (cloudRun && (kubernetes || newCluster || ownDatabase)) {
       throw new IllegalArgumentException(
           "--cloud-run needs no cluster. Leave out --kubernetes, --new-cluster and --own-database.");
     }
     boolean exists = !Folders.in(List.of(project.resolve("topics"))).isEmpty();
-    boolean namesFolders =
-        Stream.of("--topic", "--consumer", "--query", "--own-database")
-            .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    boolean namesFolders = hasAny("--topic", "--consumer", "--query", "--own-database");
     if (exists && (namesFolders || !(cloudRun || kubernetes))) {
       throw new IllegalArgumentException(
           project + " has topics already. The command add creates another topic or consumer.");
@@ -131,7 +146,24 @@ final class InitCommand implements Callable<Integer> {
     }
     templates.writeTopic();
     templates.writeConsumer();
-    Deployment deployment = new Deployment(templates);
+    if (query) {
+      templates.writeQuery();
+    }
+    if (!noDeploy) {
+      deploy(new Deployment(templates));
+    }
+    String folder = Shell.quote(project);
+    out.printf(
+        "%nNext:%n  %s%n  %s%n",
+        TwinboxDev.command("test " + folder), TwinboxDev.command("run " + folder));
+    return 0;
+  }
+
+  private boolean hasAny(String... options) {
+    return Stream.of(options).anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+  }
+
+  private void deploy(Deployment deployment) throws IOException {
     deployment.create(cloudRun, googleProject, region);
     if (!ownDatabase) {
       deployment.addFirstTopic();
@@ -143,13 +175,7 @@ final class InitCommand implements Callable<Integer> {
       deployment.addCluster();
     }
     if (query) {
-      templates.writeQuery();
       deployment.addQuery();
     }
-    String folder = Shell.quote(project);
-    out.printf(
-        "%nNext:%n  %s%n  %s%n",
-        TwinboxDev.command("test " + folder), TwinboxDev.command("run " + folder));
-    return 0;
   }
 }

@@ -3,8 +3,10 @@ package io.twinbox.dev;
 import io.twinbox.command.check.Kustomization;
 import io.twinbox.dev.deploy.Environment;
 import io.twinbox.dev.deploy.SharedFiles;
+import io.twinbox.files.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -29,6 +31,14 @@ final class UpdateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     SharedFiles shared = new SharedFiles(project);
+    if (!shared.exist()
+        && Environment.in(project).isEmpty()
+        && !Folders.in(List.of(project.resolve("topics"))).isEmpty()) {
+      spec.commandLine()
+          .getOut()
+          .println("This project has no folder deploy/twinbox, so there is nothing to update.");
+      return 0;
+    }
     if (!shared.exist()) {
       throw new IllegalArgumentException(
           "There is no folder deploy/twinbox in %s. Pass a project that init has created."

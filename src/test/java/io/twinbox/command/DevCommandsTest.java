@@ -259,6 +259,25 @@ class DevCommandsTest implements LocalBackends {
   }
 
   @Test
+  void aProjectWorksWithoutDeploymentFilesAndGetsThemLater() throws IOException {
+    assertThat(run(2, "init DIR --no-deploy --cloud-run")).contains("writes no deployment");
+    assertThat(run(0, "init DIR --no-deploy") + run(0, "add stock buyer --project DIR"))
+        .doesNotContain("deploy", "kustomization", "grants");
+    assertThat(run(0, "check DIR --strict --fix").lines())
+        .allMatch(line -> line.endsWith("no mistakes found"));
+    run(0, "test DIR --strict");
+    assertThat(run(0, "update DIR")).contains("nothing to update");
+    assertThat(run(2, "add-environment staging --project DIR")).contains("init --kubernetes");
+
+    assertThat(run(0, "init DIR --kubernetes")).doesNotContain("\nIn ");
+
+    assertThat(run(0, "check DIR --fix"))
+        .contains("GRANT INSERT ON", "ledger_orders", "buyer_stock");
+    assertThat(Rendered.from(project.resolve("deploy")).pods())
+        .containsKeys("orders-migrate", "stock-dispatch", "stock-buyer-consume");
+  }
+
+  @Test
   void theGeneratedDeploymentIncludesEveryAddedTopicAndConsumer() throws IOException {
     Files.createDirectories(project.resolve("deploy/of-a-service"));
     Path deploy = project.resolve("deploy-twinbox");

@@ -76,6 +76,8 @@ public record Deployment(Templates templates) {
     }
     if (Folders.hasHandler(dir)) {
       addConsumerEntry(topic, settings.getProperty("subscription.name"));
+      // Without this file, check would not notice that the handler lacks permissions.
+      templates.write("empty-grants.sql", dir.resolve("business-grants.sql"));
     }
   }
 

@@ -1,0 +1,2 @@
+-- What the handler may do with the consumer's tables in production. `twinbox check` prints the statements that are missing here.
+-- If the consumer has totals, also grant SELECT on their tables (docs/deploy.md#reconcile-every-night).
