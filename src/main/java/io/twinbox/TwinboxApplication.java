@@ -1,7 +1,10 @@
 package io.twinbox;
 
 import io.twinbox.command.Commands;
+import io.twinbox.config.TwinboxProperties;
 import io.twinbox.serve.CommandSettings;
+import io.twinbox.serve.StartLog;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.SpringApplication;
@@ -60,5 +63,11 @@ public class TwinboxApplication {
     if (context.getBeanProvider(ExitCodeGenerator.class).stream().findAny().isPresent()) {
       System.exit(SpringApplication.exit(context));
     }
+    LoggerFactory.getLogger("io.twinbox.startup")
+        .info(
+            "{}, and runs {}",
+            StartLog.versionAndDatabase(context.getEnvironment()),
+            StartLog.routeSets(
+                context.getBean(TwinboxProperties.class).routes(), context.getEnvironment()));
   }
 }

@@ -22,7 +22,7 @@ public final class NightlyReconcile {
 
   private static final Logger log = LoggerFactory.getLogger("io.twinbox.reconcile");
   private static final Schedule NIGHTLY = new Schedule("10 4 * * * Etc/UTC");
-  private static final String FAILED = "The nightly reconcile of {} failed: {}";
+  private static final String FAILED = "The reconcile of {} failed: {}";
   private static final String TIMED_OUT =
       "The run took longer than twinbox.reconcile.timeout. Make the totals faster, or raise that setting.";
 
@@ -101,7 +101,7 @@ public final class NightlyReconcile {
         || (folder.readNothing && folder.balances.isEmpty())) {
       String verdict = folder.needsRepair() ? "found something to repair" : "has no final result";
       log.warn(
-          "The nightly reconcile of {} {}. For details, run twinbox reconcile {}",
+          "The reconcile of {} {}. For details, run twinbox reconcile {}",
           consumer,
           verdict,
           folder.dir);
@@ -109,7 +109,7 @@ public final class NightlyReconcile {
           "The run %s. For details, see overview or reconcile-results.".formatted(verdict);
       return folder.needsRepair() ? Ticks.Outcome.failed(summary) : Ticks.Outcome.notFinal(summary);
     }
-    log.info("The nightly reconcile of {} found nothing to repair.", consumer);
+    log.info("The reconcile of {} found nothing to repair.", consumer);
     return Ticks.Outcome.succeeded(
         folder.balances.isEmpty()
             ? "Nothing to repair. No amounts were compared."

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,9 @@ public final class Ticks {
 
   private static final Logger log = LoggerFactory.getLogger(Ticks.class);
 
+  /** The due time that this process has last logged for each job. */
+  private static final Map<Map<String, String>, Instant> LOGGED = new ConcurrentHashMap<>();
+
   private record Row(Instant now, Instant dueAt, Instant ranAt) {}
 
   private final JdbcClient jdbc;
@@ -60,6 +64,10 @@ public final class Ticks {
 
   /** Saves the job's due time. Returns the database's current time if the job is due, else null. */
   public Instant report() {
+    return report(false);
+  }
+
+  private Instant report(boolean runsHere) {
     Row row = statement("report").query(Row.class).single();
     if (schedule.isOnDemand()) {
       return null;
@@ -76,6 +84,9 @@ public final class Ticks {
           .param("next", due.toString())
           .update();
     }
+    if (runsHere && due.isAfter(row.now) && !due.equals(LOGGED.put(key, due))) {
+      log.info("The next {} of {} runs at {}", key.get("job"), folder, due);
+    }
     return due.isAfter(row.now) ? null : row.now;
   }
 
@@ -84,7 +95,7 @@ public final class Ticks {
    * false, it stays due, and no attempt is counted.
    */
   public void runIfDue(Callable<Boolean> job) throws Exception {
-    Instant now = report();
+    Instant now = report(true);
     String next = now == null ? null : schedule.next(now).toString();
     if (next == null || statement("claim").param("next", next).update() == 0) {
       return;

@@ -90,9 +90,10 @@ public final class ProjectService implements AutoCloseable {
           log.info(
               "Loaded {}: {}, with up to {} connections",
               folder.dir(),
-              String.join(", ", routes.get(folder)),
+              StartLog.routeSets(routes.get(folder), settings.of(folder)),
               pool);
         });
+    log.info("{}", StartLog.versionAndDatabase(settings().get(0)));
   }
 
   private Map<String, String> overrides(Folder folder, Environment own, int pool) {
@@ -125,7 +126,7 @@ public final class ProjectService implements AutoCloseable {
     Connections.warnIfScarce(twinboxes.running().values());
     repeat("Reading the overview", this::sample);
     repeat(
-        "The nightly reconcile",
+        "Running reconcile",
         () ->
             twinboxes
                 .running()

@@ -50,7 +50,8 @@ class ServeManualTest {
                 "init",
                 root.toString(),
                 "--topic=orders",
-                "--consumer=ledger")
+                "--consumer=ledger",
+                "--no-deploy")
             .start()) {
       assertThat(init.exitCode()).as(init::output).isZero();
     }
@@ -124,6 +125,14 @@ class ServeManualTest {
     try (TwinboxProcess service = serve()) {
       assertTheApplicationCanOnlyEmit(service);
       eventually().until(() -> service.output().contains("The database allows 22 connections"));
+      eventually()
+          .until(() -> service.output().contains("The next reconcile of orders-ledger runs at"));
+      assertThat(service.output())
+          .contains(
+              "uses the database jdbc:postgresql://127.0.0.1:",
+              "dispatch to the topic orders",
+              "consume from the subscription orders-ledger")
+          .doesNotContain("change-me");
     }
   }
 
