@@ -267,6 +267,9 @@ class CommandsTest extends CommandTestBase {
       quoteCharacter = '`',
       value = {
         "outbox-replai --reason why | Unknown command outbox-replai. Did you mean outbox-replay or",
+        "consume | Unknown command consume. To run this route set, set TWINBOX_ROUTES=consume",
+        "search two words | Unexpected argument 'words'. Put a value that contains spaces in quotes.",
+        "search --for two words | Unexpected argument 'words'.",
         "outbox-replay | Missing required option: '--reason=VALUE'. See twinbox outbox-replay --help.",
         "outbox-replay --reason fix the topic | Unexpected argument 'the'. Put a value that contains spaces in quotes.",
         "outbox-replay --reason a --reason b | option '--reason' (VALUE) should be specified only once. See",

@@ -39,6 +39,15 @@ class SearchTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  void theValueToSearchForNeedsNoOption() throws IOException {
+    emit("S-026");
+
+    for (String arguments : List.of("S-026", "S-026 --topic orders", "--limit 5 S-026")) {
+      assertThat(rows("search " + arguments, "event_key")).containsExactly("S-026");
+    }
+  }
+
+  @Test
   void aMatchThatEndsInTheMiddleOfAWordIsOnlyAHint() throws IOException {
     jdbc.update("INSERT INTO transactional_inbox VALUES ('charges', ?)", emit("INV-770"));
     emit("Müller");

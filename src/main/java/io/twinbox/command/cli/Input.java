@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -54,7 +55,26 @@ public final class Input {
               ? argument
               : other + argument.substring(name.length());
         });
+    if (command.name().equals("search") && command.findOption("--for") != null) {
+      nameBareValue(arguments, command, "--for");
+    }
     return false;
+  }
+
+  /** Passes the first value that belongs to no option as this option, unless it is given. */
+  private static void nameBareValue(List<String> stack, CommandSpec command, String name) {
+    if (stack.stream().anyMatch(argument -> argument.split("=", 2)[0].equals(name))) {
+      return;
+    }
+    OptionSpec previous = null;
+    for (int i = stack.size() - 1; i >= 0; i--) {
+      String argument = stack.get(i);
+      if (!argument.startsWith("-") && (previous == null || previous.arity().min() == 0)) {
+        stack.set(i, name + "=" + argument);
+        return;
+      }
+      previous = command.optionsMap().get(argument);
+    }
   }
 
   /** Rejects arguments that Java could not decode, because a garbled key is a different key. */
@@ -103,7 +123,10 @@ public final class Input {
         problem = "Unexpected argument '%s'".formatted(first);
         remedy = "Put a value that contains spaces in quotes.";
       }
-      if (!suggestions.isEmpty()) {
+      if (command.getParent() == null && first.matches("consume|maintain")) {
+        remedy =
+            "To run this route set, set TWINBOX_ROUTES=%s and pass no command.".formatted(first);
+      } else if (!suggestions.isEmpty()) {
         remedy = "Did you mean %s?".formatted(String.join(" or ", suggestions));
       }
     }
