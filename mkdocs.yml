@@ -35,6 +35,7 @@ nav:
       - install.md
       - tutorial.md
       - tutorial-bigquery.md
+      - only-an-outbox.md
       - concepts.md
   - Build:
       - Your project:

@@ -22,6 +22,7 @@ import io.twinbox.errors.StartupException;
 import io.twinbox.errors.UnreachableException;
 import io.twinbox.operate.SqlFile;
 import io.twinbox.operate.SqlOperations;
+import io.twinbox.serve.StartLog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public final class Commands {
       Set.of(
           "call-settle",
           "completion",
+          "dispatch",
           "grant",
           "help",
           "preview",
@@ -141,9 +143,7 @@ public final class Commands {
   public static CommandLine line(
       Environment environment, Consumer<String[]> application, LocalBackends local) {
     CommandLine line = new CommandLine(new Commands());
-    // From the jar's manifest.
-    String version = Commands.class.getPackage().getImplementationVersion();
-    line.getCommandSpec().version("Twinbox " + (version == null ? "(not packaged)" : version));
+    line.getCommandSpec().version(StartLog.VERSION);
     if (local != null) {
       local.commands(environment).forEach(line::addSubcommand);
     }
@@ -161,6 +161,7 @@ public final class Commands {
     line.addSubcommand(new InboxRestoreCommand(environment, Table::print));
     line.addSubcommand(new HistoryCommand(environment, run));
     line.addSubcommand(new ServeCommand());
+    line.addSubcommand(new DispatchCommand(application));
     line.addSubcommand(new Help());
     line.addSubcommand(new CompletionCommand());
     for (SqlFile file : SqlFile.readAll("operation", environment)) {
@@ -229,7 +230,7 @@ public final class Commands {
     }
     // Numbers are printed in one notation. A route keeps its locale, because its dates may use it.
     if (parsed.hasSubcommand()
-        && !parsed.subcommand().commandSpec().name().matches("rehearse|run|serve|test")) {
+        && !parsed.subcommand().commandSpec().name().matches("dispatch|rehearse|run|serve|test")) {
       Locale.setDefault(Locale.Category.FORMAT, Locale.US);
     }
     return new RunLast().execute(parsed);
