@@ -11,6 +11,8 @@ import io.twinbox.deploy.Rendered;
 import io.twinbox.dev.TwinboxDev;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.Folders;
+import io.twinbox.handler.CopyEdits;
+import io.twinbox.handler.EditableRoute;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.Tutorial;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +259,28 @@ class DevCommandsTest implements LocalBackends {
             "orders/large/store.sql:1: this file is larger than 100 MB")
         .endsWith("\n6 failed, 2 passed\n");
     assertThat(run(1, "check DIR")).endsWith("orders/working: no mistakes found\n");
+  }
+
+  @Test
+  void aCopiedRouteIsDeployedTestedAndCheckedForPermissions() throws IOException {
+    Path consumer = project.resolve("topics/orders/ledger");
+    run(0, "init DIR");
+    assertThat(run(2, "edit-route publish DIR/topics/orders/ledger"))
+        .contains("the topic's own folder");
+    assertThat(run(0, "edit-route publish DIR/topics/orders")).contains("kustomization.yaml");
+    run(0, "edit-route apply DIR/topics/orders/ledger");
+    CopyEdits.asInManual(EditableRoute.APPLY, consumer);
+    assertThat(run(2, "edit-route apply DIR/topics/orders/ledger")).contains("exists already");
+    Files.writeString(
+        consumer.resolve("business-tables.sql"),
+        "CREATE TABLE event_audit (outbox_id text CONSTRAINT never CHECK (false));",
+        StandardOpenOption.APPEND);
+
+    assertThat(run(0, "check DIR --fix")).containsPattern("GRANT INSERT ON .*event_audit");
+    assertThat(consumer.resolve("kustomization.yaml"))
+        .content()
+        .contains("apply.camel.yaml", "audit.sql");
+    assertThat(run(1, "test DIR")).contains("audit.sql", "never");
   }
 
   @Test

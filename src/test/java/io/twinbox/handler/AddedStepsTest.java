@@ -37,7 +37,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 @ExtendWith(OutputCaptureExtension.class)
 class AddedStepsTest extends TwinboxTest {
 
-  private static final String FAILING = "{loggingLevel: WARN, message: '${properties:no.such.setting}'}";
+  private static final String FAILING =
+      "{loggingLevel: WARN, message: '${properties:no.such.setting}'}";
 
   @BeforeEach
   void prepare() {
