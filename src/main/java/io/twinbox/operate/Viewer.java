@@ -104,6 +104,10 @@ final class Viewer {
         // Throw instead of returning false, so that Hawtio shows the reason to the user.
         throw refusal();
       }
+      // With arguments, these can replace each {{setting}} in a route with its secret value.
+      if (operation.matches("(?s)dumpRoutes?As(?!\\w+\\(\\)$).*")) {
+        return false;
+      }
       return (isOpenTracer(bean) && TRACE_OPERATIONS.contains(operation))
           || policy.isOperationAllowed(bean, operation);
     }

@@ -10,6 +10,7 @@ import io.twinbox.serve.SampleServices;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +28,10 @@ class BodiesInJmxTest {
   private int port;
 
   @Test
-  void serveShowsNoBodyEvenIfCamelRecordsMessages(@TempDir Path root) throws IOException {
-    SampleProject.writeTo(root);
+  void serveShowsNoBodyOrApiKeyEvenIfCamelRecordsMessages(@TempDir Path root) throws IOException {
+    Path call = SampleProject.writeTo(root).path("orders/payments/call.camel.yaml");
+    Files.writeString(
+        call, Files.readString(call).replace("${properties:provider.key}", "{{provider.key}}"));
     try (SampleServices services = new SampleServices(TwinboxTest.createDatabase());
         TwinboxProcess serve =
             TwinboxProcess.command(
@@ -71,7 +74,9 @@ class BodiesInJmxTest {
       for (List<Map<String, Object>> some : Lists.partition(requests, 500)) {
         ask(some).forEach(answer -> answers.add(answer.toString()));
       }
-      assertThat(answers).filteredOn(answer -> answer.contains(BODY)).isEmpty();
+      assertThat(answers)
+          .filteredOn(answer -> answer.contains(BODY) || answer.contains("key-of-PAYMENTS"))
+          .isEmpty();
       assertThat(answers)
           .filteredOn(answer -> answer.contains("browse()") && answer.contains("\"status\":200"))
           .as("what the tab Exchanges asks for")
