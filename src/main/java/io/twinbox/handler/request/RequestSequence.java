@@ -295,7 +295,7 @@ public final class RequestSequence {
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
           mayHaveBeenMade,
           (step == null ? "" : step + ": ")
-              + HttpFailure.describe(failure)
+              + Secrets.of(exchange.getContext()).hide(HttpFailure.describe(failure))
               + (namesHost ? " (host %s)".formatted(chosenHost) : ""),
           HttpFailure.status(failure),
           HttpFailure.retryAfter(failure),

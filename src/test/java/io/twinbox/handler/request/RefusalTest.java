@@ -100,6 +100,16 @@ class RefusalTest extends CallRouteFixture {
   }
 
   @Test
+  void aSecretThatLooksLikeAnErrorCodeStaysOutOfTheError() {
+    settings.setProperty("shop.secret", "Hw5Ns8Qx");
+    provider.answerWith(request -> new Answer(400, "{\"error\": \"Hw5Ns8Qx\"}"));
+
+    assertThat(failure(CHARGE + "?key={{shop.secret}}"))
+        .hasMessageContaining("400")
+        .hasMessageNotContaining("Hw5Ns8Qx");
+  }
+
+  @Test
   void aCredentialIsHiddenBeforeTheTextIsCut() {
     assertThat(
             refusal(CHARGE + "?key=" + TOKEN, 500, ".".repeat(4093) + TOKEN + "x".repeat(20_000)))
