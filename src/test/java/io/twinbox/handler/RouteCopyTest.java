@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.database.SqlResources;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.serve.SampleProject;
@@ -114,6 +115,13 @@ class RouteCopyTest {
 
     assertThat(
             refusal(route, "\uFEFF" + new Yaml().dump(new Yaml().load(copy)).replace("\n", "\r\n")))
+        .isEmpty();
+  }
+
+  /** Projects have such files, so never update this one. */
+  @Test
+  void aCopyFromTheFirstVersionWithCopiesIsAccepted() throws IOException {
+    assertThat(refusal(EditableRoute.PUBLISH, SqlResources.read("copies/publish.camel.yaml")))
         .isEmpty();
   }
 
