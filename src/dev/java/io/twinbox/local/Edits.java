@@ -60,7 +60,7 @@ final class Edits {
         return new Edit(file, true);
       }
       if (!isRunning || name.matches(READ_AT_START)) {
-        edit = new Edit(file, !isRunning);
+        edit = new Edit(file, false);
       }
     }
     return edit;

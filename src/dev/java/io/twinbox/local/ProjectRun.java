@@ -113,10 +113,11 @@ public final class ProjectRun implements AutoCloseable {
   synchronized void restartIfEdited(Edits edits) {
     Edit edit = edits.next(progress != null);
     if (edit != null && !isClosed) {
+      boolean isFresh = edit.changesData() || backends == null;
       out.printf(
           "%n%s has changed. Starting again%s ...%n",
-          edit.file(), edit.changesData() ? ", with empty tables" : "");
-      if (!start(edit.changesData())) {
+          edit.file(), isFresh ? ", with empty tables" : "");
+      if (!start(isFresh)) {
         out.println("Waiting for your fix.");
       }
     }
@@ -134,7 +135,7 @@ public final class ProjectRun implements AutoCloseable {
     } catch (RuntimeException e) {
       boolean explains = e instanceof StartupException || e instanceof IllegalArgumentException;
       out.println(explains ? e.getMessage() : Causes.describe(e));
-      stop(true);
+      stop(isFresh);
       return false;
     }
   }

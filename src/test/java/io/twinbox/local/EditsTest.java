@@ -25,7 +25,8 @@ class EditsTest {
     "business-tables.sql, true, true",
     "db/V2__column.sql, true, true",
     "orders/mail/topic.properties, true, true",
-    "orders/store.sql, false, true"
+    "orders/publish.camel.yaml, true, false",
+    "orders/store.sql, false, false"
   })
   void theLocalRunRestartsOnlyForEditsThatItCannotReload(
       String name, boolean isRunning, Boolean changesData, @TempDir Path project)
