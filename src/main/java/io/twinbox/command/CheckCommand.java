@@ -92,10 +92,11 @@ final class CheckCommand implements Callable<Integer> {
     RemovedFolders.check(roots, fix ? out::println : null, projectWarnings::add);
     boolean passed = true;
     for (Path folder : folders) {
-      String settings = folder.resolve("topic.properties").toString();
       int earlierWarnings = remarks.warningCount();
       List<Object> mistakes = new ArrayList<>();
-      ofProject.stream().filter(finding -> finding.file().equals(settings)).forEach(mistakes::add);
+      ofProject.stream()
+          .filter(finding -> Folders.isSame(Folders.above(Path.of(finding.file())), folder))
+          .forEach(mistakes::add);
       boolean hasTables = !database && local != null && !Folders.tables(folder).isEmpty();
       try (TestDatabase tables = hasTables ? devServer.database(local, folder, remarks) : null) {
         remarks.about(folder);

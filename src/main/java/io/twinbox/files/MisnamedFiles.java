@@ -1,5 +1,6 @@
 package io.twinbox.files;
 
+import com.google.common.collect.Iterables;
 import io.twinbox.errors.Finding;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,17 @@ public final class MisnamedFiles {
               "(?i)topic.*|.*\\.prop.*",
               Pattern.compile("(?m)^(topic|subscription)\\.name\\s*=")));
 
+  /** Copies of built-in routes, which have this text in a note. */
+  private static final List<Kind> COPIES =
+      Stream.of("produce", "publish", "consume", "apply")
+          .map(
+              id ->
+                  new Kind(
+                      id + ".camel.yaml",
+                      "(?i).*\\.(ya?ml|camel|txt)",
+                      Pattern.compile("twinbox-copy\\s+" + id + "=")))
+          .toList();
+
   /** Recognises a test file by its content: a list item such as `name:`, followed by `expect:`. */
   private static final Pattern TESTS =
       Pattern.compile(
@@ -41,7 +53,7 @@ public final class MisnamedFiles {
 
   public static List<Finding> in(Path dir) {
     List<Finding> findings = new ArrayList<>();
-    for (Kind kind : KINDS) {
+    for (Kind kind : Iterables.concat(KINDS, COPIES)) {
       if (!Files.exists(dir.resolve(kind.name))) {
         findings.addAll(
             report(

@@ -281,6 +281,13 @@ class DevCommandsTest implements LocalBackends {
         .content()
         .contains("apply.camel.yaml", "audit.sql");
     assertThat(run(1, "test DIR")).contains("audit.sql", "never");
+
+    Files.move(
+        project.resolve("topics/orders/publish.camel.yaml"),
+        consumer.resolve("publish.camel.yaml"));
+    Files.move(consumer.resolve("apply.camel.yaml"), consumer.resolve("apply.yaml"));
+    assertThat(run(1, "check DIR"))
+        .contains("does not run the route publish", "Name it apply.camel.yaml");
   }
 
   @Test
