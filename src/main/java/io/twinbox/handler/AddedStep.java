@@ -1,10 +1,15 @@
 package io.twinbox.handler;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.util.concurrent.RateLimiter;
 import io.twinbox.errors.Causes;
+import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.WatchedStep;
 import java.util.List;
 import org.apache.camel.Exchange;
+import org.apache.camel.Processor;
+import org.apache.camel.model.SetHeaderDefinition;
 
 /**
  * Keeps an added step's variables from all other steps. Otherwise, one could replace a variable of
@@ -48,5 +53,22 @@ final class AddedStep implements WatchedStep.Watcher {
       exchange.setVariable(route + "/" + name, exchange.getVariable(name));
       exchange.setVariable(name, hidden);
     }
+  }
+
+  /** Fails the batch, rather than publish it without the attribute, or have Pub/Sub reject it. */
+  static Processor requireAttribute(Processor step, SetHeaderDefinition header) {
+    return exchange -> {
+      step.process(exchange);
+      String value = exchange.getMessage().getHeader(header.getName(), String.class);
+      if (!exchange.isFailed() && (value == null || value.getBytes(UTF_8).length > 1024)) {
+        throw new IllegalArgumentException(
+            Finding.at(
+                    header,
+                    "the attribute `%s` is null, or longer than 1,024 bytes"
+                        .formatted(header.getName()),
+                    "Correct the step.")
+                .toString());
+      }
+    };
   }
 }

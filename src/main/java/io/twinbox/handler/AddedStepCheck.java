@@ -14,11 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
+import org.apache.camel.LoggingLevel;
 import org.apache.camel.model.LogDefinition;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SetHeaderDefinition;
 import org.apache.camel.model.SetVariableDefinition;
 import org.apache.camel.model.ToDefinition;
+import org.apache.camel.support.CamelContextHelper;
 import org.apache.camel.util.URISupport;
 
 /** Refuses steps in a copy of a built-in route that could change what the original steps do. */
@@ -38,19 +40,25 @@ final class AddedStepCheck {
       """
       (?x) ^\\s*resource: | \\$(?:simple)?\\{ (?!
         (?: body | bodyAs\\(String\\) | headers?(?:\\.[\\w-]+)? | variable\\.(?:%s) ) (?:\\[[\\w.-]+])* (?:\\.(?:size|length)(?:\\(\\))?)? }
-        | (?: camelId | exchangeId | hostname | routeId | (?:date:now|properties|env)[^$}]* ) }
+        | (?: camelId | exchangeId | hostname | routeId | (?:date:now|properties)[^$}]* ) }
         | (?: iif | lowercase | minorUnits | optional | uppercase ) \\( ) [^}]*}?""";
 
   private static final String METER =
       "micrometer:/*(counter|summary|timer):(?!(?:twinbox|camel|jvm|process|hikaricp)[._])[\\w.]+";
 
   private final CamelContext camel;
+  private final EditableRoute route;
   private final List<ProcessorDefinition<?>> steps;
   private final Pattern mayWrite;
 
   /** Takes all steps of the copy, and the names of the variables that the added ones set. */
-  AddedStepCheck(CamelContext camel, List<ProcessorDefinition<?>> steps, List<String> variables) {
+  AddedStepCheck(
+      CamelContext camel,
+      EditableRoute route,
+      List<ProcessorDefinition<?>> steps,
+      List<String> variables) {
     this.camel = camel;
+    this.route = route;
     this.steps = steps;
     mayWrite =
         Pattern.compile(
@@ -66,15 +74,22 @@ final class AddedStepCheck {
   }
 
   void check(ProcessorDefinition<?> step) throws URISyntaxException {
-    Steps.expressions(step).forEach(value -> requireReadOnly(step, Steps.text(value)));
+    Steps.expressions(step)
+        .forEach(value -> requireReadOnly(step, Steps.asSimple(value).orElseThrow()));
+    require(
+        !Steps.assignments(step).containsValue(null),
+        step,
+        "this step has no value",
+        "Add `constant` or `simple`.");
     if (step instanceof LogDefinition log) {
       requireReadOnly(step, log.getMessage());
+      CamelContextHelper.parse(camel, LoggingLevel.class, log.getLoggingLevel());
     } else if (step instanceof SetVariableDefinition variable) {
       require(
-          variable.getName().matches("[\\w-]+"),
+          variable.getName().matches("(?!(run|response)$)[\\w-]+"),
           step,
-          "this is not the name of a plain variable",
-          "Use only letters, digits, - and _.");
+          "an added variable cannot have this name",
+          "Use only letters, digits, - and _, and neither `run` nor `response`.");
     } else if (step instanceof SetHeaderDefinition header) {
       require(
           steps.stream()
@@ -121,13 +136,26 @@ final class AddedStepCheck {
           step,
           "a meter needs a fixed name that Twinbox does not use",
           "Write, for example, `micrometer:counter:shop.orders`.");
+      require(
+          (!uri.contains("timer:")
+                  || String.valueOf(options.get("action")).matches("(?i)start|stop"))
+              && (!uri.contains("summary:") || options.containsKey("value")),
+          step,
+          "this meter would record nothing",
+          "Give a timer `action=start` or `action=stop`, and a summary a `value`.");
       options.values().forEach(value -> requireReadOnly(step, value.toString()));
       camel.getEndpoint(uri);
     }
   }
 
   private void requireReadOnly(ProcessorDefinition<?> step, String expression) {
-    Matcher use = mayWrite.matcher(camel.resolvePropertyPlaceholders(expression));
+    String text = camel.resolvePropertyPlaceholders(expression);
+    require(
+        route.routeSet.equals("consume") || !text.contains("{header"),
+        step,
+        "this route handles many events at once, so its headers are not an event's attributes",
+        "Set an attribute that depends on the event in query.sql, or with outbox_put. For your own values, use `setVariable`.");
+    Matcher use = mayWrite.matcher(text);
     if (use.find()) {
       throw new StartupException(
           Finding.at(

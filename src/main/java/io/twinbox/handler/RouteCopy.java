@@ -75,6 +75,10 @@ public final class RouteCopy {
   private RouteSource read(Path path) {
     RouteSource source = new RouteSource("file", path.toString(), TopicFile.read(path));
     originalIds.addAll(CopiedYaml.validate(source));
+    if (!originalIds.contains(route.id)) {
+      throw new StartupException(
+          path, 1, "this is not a copy of the route " + route.id, "Name the file after its route.");
+    }
     return source;
   }
 
@@ -96,7 +100,7 @@ public final class RouteCopy {
 
   /** Validates the added steps, like {@link ConsumerFolder#guard}, and returns the warnings. */
   List<Finding> guard(DataSource dataSource, Connection database) {
-    AddedStepCheck limits = new AddedStepCheck(camel, Steps.of(file.routes()), variables);
+    AddedStepCheck limits = new AddedStepCheck(camel, route, Steps.of(file.routes()), variables);
     List<Finding> mistakes = new ArrayList<>();
     for (ProcessorDefinition<?> step : added) {
       try {
@@ -141,10 +145,13 @@ public final class RouteCopy {
       // The route and a doFinally are found only as parents.
       current.put(step.getParent().getId(), step.getParent());
     }
-    // The original may have gained a step with the id of an added one.
-    added.stream()
-        .filter(step -> current.containsKey(step.getId()))
-        .forEach(step -> step.setId(step.getId() + "-added"));
+    // An id must differ from those of the handler, and from any that the original has gained.
+    for (ProcessorDefinition<?> step : added) {
+      String id = step.getId();
+      if (id != null && (current.containsKey(id) || !id.startsWith(route.id + "-"))) {
+        step.setId(route.id + "-added-" + id);
+      }
+    }
     outermost.forEach(step -> insert(step, current));
     original.setGroup("edited");
     original.setDescription("Edited in %s. %s".formatted(file.path(), original.getDescription()));
@@ -180,7 +187,12 @@ public final class RouteCopy {
       return target;
     }
     Processor guarded =
-        new GuardedStep(target, route == EditableRoute.APPLY, GuardedSteps.sqlFile(step));
+        new GuardedStep(
+            step instanceof SetHeaderDefinition header
+                ? AddedStep.requireAttribute(target, header)
+                : target,
+            route == EditableRoute.APPLY,
+            GuardedSteps.sqlFile(step));
     // A condition has already swapped the variables for the steps inside it.
     List<String> swapped = outermost.contains(step) ? variables : List.of();
     return new WatchedStep(guarded, new AddedStep(route.id, swapped, onlyObserves(step)));

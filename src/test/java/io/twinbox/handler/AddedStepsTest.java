@@ -133,7 +133,8 @@ class AddedStepsTest extends TwinboxTest {
       textBlock =
           """
       PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
-      APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
+      PUBLISH | 5 | setHeader: {name: purpose, simple: '${variable.run}'}
+          APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
       """)
   void aFailingStepWithAnEffectIsRefusedOrKeepsTheEventUntilTheCopyIsDeleted(
       EditableRoute route, int allowed, String step, CapturedOutput output) throws Exception {
@@ -190,7 +191,9 @@ class AddedStepsTest extends TwinboxTest {
     topicFile("post.sql", "INSERT INTO effect VALUES (coalesce(:#${variable.kind}, 'unseen'))");
     String copy =
         CopyEdits.before(
-            "apply-transaction", "setVariable: {name: kind, header: type}", APPLY.newCopy());
+            "apply-transaction",
+            "setVariable: {id: attempt-try, name: kind, header: type}",
+            APPLY.newCopy());
     write(
         APPLY,
         copy

@@ -83,7 +83,10 @@ class RouteCopyTest {
       consume-attempt | log: '${uppercase(${exchange.setRouteStop(true)})}'    | is not available
       consume-attempt | choice: {when: [{simple: '${bean:x}', steps: [log: a]}]} | is not available
       consume-attempt | setVariable: {name: a, method: {ref: inbox}}           | `method` cannot be added
-      publish-send    | setVariable: {name: 'global:lastKey', constant: z}     | plain variable
+      publish-send    | setVariable: {name: 'global:lastKey', constant: z}     | cannot have this name
+          publish-send    | setHeader: {name: region, header: type}                | not an event's attributes
+          publish-send    | setHeader: {name: region}                              | has no value
+          publish-send    | to: micrometer:timer:shop.send                         | would record nothing
       consume-attempt | setHeader: {name: amount, constant: 1}                 | before the step `publish-send`
       publish-settle  | setHeader: {name: region, constant: 1}                 | before the step `publish-send`
       publish-send    | setHeader: {name: CAMELSqlQuery, constant: SELECT 1}   | cannot be the name
