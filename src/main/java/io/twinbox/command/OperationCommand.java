@@ -190,6 +190,7 @@ final class OperationCommand implements Callable<Integer> {
         outcome.forEach(row -> out.printf("%s: %s%n", row.get("outcome"), row.get("run")));
       } else {
         out.println();
+        outcome.forEach(row -> row.remove("run"));
         Table.print(out, outcome);
       }
     }
