@@ -14,6 +14,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The code, links and test names in the docs are correct. */
 class DocumentationTest {
@@ -23,8 +25,8 @@ class DocumentationTest {
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
   private static final Pattern LINK_TO_HEADING =
       Pattern.compile("]\\((?!https?:)([^)#]+\\.md)?#([^)]+)\\)");
-  private static final Pattern HEADING_IN_A_MESSAGE =
-      Pattern.compile("(docs/[\\w-]+\\.md)#([\\w-]+)");
+  private static final Pattern PAGE_IN_A_MESSAGE =
+      Pattern.compile("(docs/[\\w./-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+(?:Test|Spec))\\.(\\w+)`");
 
   private static List<Path> documents() throws IOException {
@@ -35,7 +37,7 @@ class DocumentationTest {
   }
 
   private static List<MatchResult> matches(Pattern pattern, Path file) throws IOException {
-    return pattern.matcher(Files.readString(file)).results().toList();
+    return pattern.matcher(new String(Files.readAllBytes(file), UTF_8)).results().toList();
   }
 
   /** A code block after a link and a colon is an excerpt of the linked file. */
@@ -98,10 +100,20 @@ class DocumentationTest {
         }
       }
     }
-    try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
+    assertThat(broken).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"src/main", "src/dev", "sql", "k8s", "deploy", "examples", "topics"})
+  void everyPageAndHeadingThatTheProductCitesExists(Path folder) throws IOException {
+    List<String> broken = new ArrayList<>();
+    try (Stream<Path> sources = Files.walk(folder)) {
       for (Path source : sources.filter(Files::isRegularFile).toList()) {
-        for (MatchResult link : matches(HEADING_IN_A_MESSAGE, source)) {
-          if (!anchors(Path.of(link.group(1))).contains(link.group(2))) {
+        for (MatchResult link : matches(PAGE_IN_A_MESSAGE, source)) {
+          Path page = Path.of(link.group(1));
+          if (link.group(2) == null
+              ? !Files.exists(page)
+              : !anchors(page).contains(link.group(2))) {
             broken.add(source + ": " + link.group());
           }
         }

@@ -1,7 +1,10 @@
 package io.twinbox.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.twinbox.files.TopicFile;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Extracts code blocks from the docs, so that tests can run them. */
 public final class Manual {
@@ -9,8 +12,13 @@ public final class Manual {
   private Manual() {}
 
   public static String block(String page, String heading, String language) {
-    String section =
-        TopicFile.read(Path.of("docs", page + ".md")).split("# " + heading + "\n", -1)[1];
-    return section.split("```" + language + "\n", 2)[1].split("```", 2)[0].strip();
+    Path file = Path.of("docs", page + ".md");
+    String[] sections = TopicFile.read(file).split(Pattern.quote("# " + heading + "\n"), 2);
+    assertThat(sections).withFailMessage("%s has no heading \"%s\"", file, heading).hasSize(2);
+    String[] blocks = sections[1].split("```" + language + "\n", 2);
+    assertThat(blocks)
+        .withFailMessage("%s has no %s block below \"%s\"", file, language, heading)
+        .hasSize(2);
+    return blocks[1].split("```", 2)[0].strip();
   }
 }
