@@ -30,8 +30,12 @@ class BodiesInJmxTest {
   @Test
   void serveShowsNoBodyOrApiKeyEvenIfCamelRecordsMessages(@TempDir Path root) throws IOException {
     Path call = SampleProject.writeTo(root).path("orders/payments/call.camel.yaml");
+    // The call must stay in flight, however long the test takes.
     Files.writeString(
-        call, Files.readString(call).replace("${properties:provider.key}", "{{provider.key}}"));
+        call,
+        Files.readString(call)
+            .replace("${properties:provider.key}", "{{provider.key}}")
+            .replace("{{twinbox.consumer}}", "payments?responseTimeout=3600000"));
     try (SampleServices services = new SampleServices(TwinboxTest.createDatabase());
         TwinboxProcess serve =
             TwinboxProcess.command(
