@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -25,11 +26,13 @@ import org.apache.camel.support.service.ServiceSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests Twinbox's overrides of Camel's defaults, which an upgrade of Camel could undo. */
+/** Tests what an upgrade of Camel could change: its results, and our overrides of its defaults. */
 class CamelDefaultsTest {
 
   private static final DataSource DATABASE = TwinboxTest.dataSource(TwinboxTest.createDatabase());
@@ -79,6 +82,61 @@ class CamelDefaultsTest {
     plain.getRegistry().bind("simple", new SimpleLanguage());
     assertThatThrownBy(() -> new ConsumerFolder(plain, topicDir))
         .hasMessageContaining("100.5 > 100");
+  }
+
+  /**
+   * Camel 4.23 and 4.24 change these results. Some are odd, but released handlers compute amounts
+   * with them. If a row fails after an upgrade, keep the old result for existing editions.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " # ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+          0       # simple: "${body} ?: 19"                 # [19]
+          0.00    # simple: "${body} ?: 19"                 # [0.00]
+          1.50    # simple: "${safeQuote(${body})}"         # ["1.50"]
+          3       # simple: "${range(3)}"                   # [1, 2]
+          3       # simple: "${range(0,3)}"                 # [0, 1, 2]
+          "1.2"   # simple: "${split(${body},'.')}"         # []
+          "12|3"  # simple: "${split(${body},'|')}"         # [1, 2, |, 3]
+          "1;2:3" # simple: "${split(${body},'[;:]')}"      # [1, 2, 3]
+          "12|3"  # tokenize: {token: "|"}                  # [1, 2, |, 3]
+          "1;2:3" # tokenize: {token: "[;:]"}               # [1, 2, 3]
+          "1 000" # simple: "${body.replace(' ', '')}"      # [1000]
+          "1,5"   # simple: "${body.replace(',', '.')}"     # [1.5]
+          "1"     # simple: "${body.concat(' 0 ')}"         # [1 0 ]
+          "1"     # simple: "${body.contains('1')}"         # [true]
+          "1"     # simple: "${concat(${body},' 0 ')}"      # [1 0 ]
+          """)
+  void anExpressionKeepsItsResult(String json, String expression, String parts) throws Exception {
+    Exchange exchange =
+        run(
+            """
+            - setBody: {constant: '%s'}
+            - unmarshal: {json: {}}
+            - split: {%s, %s, steps: [{to: 'log:part'}]}
+            """
+                .formatted(json, expression, AGGREGATE));
+
+    assertThat(exchange.getException()).isNull();
+    assertThat(
+            exchange.getMessage().getBody() instanceof List<?> list ? List.copyOf(list) : List.of())
+        .hasToString(parts);
+  }
+
+  @Test
+  void anErrorInABeanFailsTheHandler() throws Exception {
+    Exchange exchange = run("- bean: {beanType: '%s'}".formatted(Broken.class.getName()));
+
+    assertThat(exchange.getException()).hasRootCauseInstanceOf(NoClassDefFoundError.class);
+  }
+
+  public static final class Broken {
+    public void post() {
+      throw new NoClassDefFoundError("a missing jar");
+    }
   }
 
   @Test
