@@ -9,6 +9,7 @@ import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.testing.LargeResponses;
 import io.twinbox.testing.Patience;
+import io.twinbox.testing.Releases;
 import io.twinbox.testing.TwinboxProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,6 +117,35 @@ class ServeProcessTest {
     eventually()
         .ignoreExceptions()
         .until(() -> services.jdbc.queryForObject(checkpointer, Long.class) != pid);
+  }
+
+  @Test
+  @Tag("long")
+  void theLastReleaseAndThisVersionFinishEachOthersOpenCalls() throws Exception {
+    String jar = Releases.jar(Releases.LAST_RELEASE).toString();
+    TwinboxProcess.Launch released =
+        TwinboxProcess.java(
+            "released", "-XX:TieredStopAtLevel=1", "-jar", jar, "serve", root.toString());
+    TwinboxProcess old = start(released).ready();
+
+    underLoad(
+        () -> {
+          serve("").ready();
+          old.kill9();
+        });
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+
+    TwinboxProcess current = processes.get(1);
+    underLoad(
+        () -> {
+          start(released).ready();
+          current.kill9();
+        });
+    assertAllAppliedOnceAndInOrder(services.jdbc);
+
+    serve("").ready();
+    underLoad(() -> {});
+    assertAllAppliedOnceAndInOrder(services.jdbc);
   }
 
   @Test

@@ -91,7 +91,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "55a1fdc, SELECT id FROM inbox_dead, 3",
     "727d1fb, SELECT id FROM inbox_dead, 4",
     "09c7eec, SELECT id FROM inbox_dead, 5",
-    "847d666, SELECT id FROM inbox_dead, 6"
+    "847d666, SELECT id FROM inbox_dead, 6",
+    "5847cd9, SELECT id FROM inbox_dead, 7"
   })
   void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
       String version, String deadLetters, int behindDead) throws Exception {
@@ -260,7 +261,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"09c7eec, dues", "847d666, royalties"})
+  @CsvSource({"09c7eec, dues", "847d666, royalties", "5847cd9, tolls"})
   void anOperatorCanResolveCallsWithUnknownOutcomesFromBeforeAnUpgrade(String version, String topic)
       throws Exception {
     restore(version);

@@ -1,7 +1,8 @@
 package io.twinbox.upgrade;
 
+import static io.twinbox.testing.Releases.LAST_RELEASE;
+import static io.twinbox.testing.Releases.jar;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
@@ -34,51 +35,16 @@ import org.springframework.util.FileSystemUtils;
 /** Runs a released version and the current version side by side, in a rollout and a rollback. */
 class RollingUpgradeTest extends TwinboxTest {
 
-  private static final String LAST_RELEASE = "847d666";
-
   /** The test stops emitting invoices while this many are waiting to be charged. */
   private static final int BACKLOG = 200;
 
   /** Caps the emitted invoices, so that the load does not occupy both CPUs while a pod starts. */
   private volatile long maxInvoices = BACKLOG;
 
-  private static Path jar(String commit) throws Exception {
-    Path source = Path.of("target/released", commit);
-    Path jar = source.resolve("target/twinbox.jar");
-    if (!Files.exists(jar)) {
-      assumeTrue(
-          run("git", "clone", "-q", "--shared", ".", source.toString())
-              && run("git", "-C", source.toString(), "checkout", "-q", commit),
-          "git does not have the released version here");
-      // Skip the linter (antrun), because in 0.3.0 and 0.4.0 it fails without compiled tests.
-      assertThat(
-              run(
-                  "mvn",
-                  "-q",
-                  "--batch-mode",
-                  "-f",
-                  source.toString(),
-                  "-Dmaven.test.skip",
-                  "-Dmaven.antrun.skip",
-                  "package"))
-          .as("the build of %s, whose errors are in the test's output", commit)
-          .isTrue();
-    }
-    return jar;
-  }
-
   private void useEmptyDatabase(String name) {
     jdbc.execute("CREATE DATABASE %s TEMPLATE template0".formatted(name));
     databaseUrl = databaseUrl.replaceFirst("/[^/]+$", "/" + name);
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
-  }
-
-  private static boolean run(String... command) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
-    Process process = builder.start();
-    process.getInputStream().transferTo(System.out);
-    return process.waitFor() == 0;
   }
 
   @Test
@@ -144,7 +110,8 @@ class RollingUpgradeTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", "09c7eec", LAST_RELEASE})
+  @ValueSource(
+      strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", "09c7eec", "847d666", LAST_RELEASE})
   @Tag("long")
   void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback(String version) throws Exception {
     rollOutAndBack(version, 300);
