@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 /** The container image's files: the extracted {@code target/twinbox.jar} and its class archive. */
 final class Image {
 
-  static final String JAR = "target/twinbox.jar";
+  private static final String JAR = "target/twinbox.jar";
   private static final String FOLDER = "target/startup";
   static final String EXTRACTED = FOLDER + "/twinbox.jar";
   private static final String ARCHIVE = FOLDER + "/twinbox.jsa";
