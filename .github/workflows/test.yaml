@@ -4,17 +4,21 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      commands:
+        description: A JSON list of commands that replace the usual ones
+        type: string
 permissions:
   contents: read
 jobs:
   test:
     name: ${{ matrix.command }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        command: [.ci/run, .ci/postgres 14, .ci/postgres 18]
+        command: ${{ fromJSON(inputs.commands || '[".ci/run", ".ci/postgres 14", ".ci/postgres 18"]') }}
     steps:
       - uses: actions/checkout@v7
         with:

@@ -25,6 +25,7 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 @Tag("slow")
+@Tag("browser")
 class LocalTracingTest {
 
   private static final String ORDER = "{\"customer\": \"Müller & <Sons>\"}";

@@ -31,6 +31,7 @@ import org.openqa.selenium.logging.LogType;
  * console would also show the Camel routes of other tests.
  */
 @Tag("slow")
+@Tag("browser")
 class ConsoleInBrowserTest extends TwinboxTest {
 
   /** Matches the harmless 404 errors that Hawtio causes when it probes for optional features. */

@@ -20,6 +20,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 
 /** Runs the consoles at localhost and the issuer at 127.0.0.1, so that logins are cross-site. */
 @Tag("slow")
+@Tag("browser")
 class LoginInBrowserTest extends TwinboxTest {
 
   private ChromeDriver browser;
