@@ -60,7 +60,7 @@ class ReferenceTest {
     }
     String manual =
         (readAll("docs", ".md") + read("README.md") + read("SECURITY.md"))
-            .replace(read("docs/upgrade-from-0.1.md"), "");
+            .replace(read("docs/older-upgrades/upgrade-from-0.1.md"), "");
     // Match the names of settings, but not packages (io.twinbox.call), paths (k8s/twinbox.json) or
     // labels (twinbox.io/topic).
     String setting = "(?<![\\w./-])(twinbox(?:\\.[a-z_-]++)++(?!/)|TWINBOX_[A-Z_]+)";

@@ -74,7 +74,7 @@ class ManifestsTest {
     FileSystemUtils.copyRecursively(
         released.resolve("0571087-charges"), folder.resolve("topics/invoices"));
 
-    // The differences that docs/upgrade-from-0.5.md and docs/upgrade-from-0.6.md list.
+    // The differences that the pages on 0.5.0 and 0.6.0 in docs/older-upgrades list.
     String expected =
         Files.readString(released.resolve("f522c4a-rendered.yaml"))
             .replace("cloud-sql-proxy:2.18.2", "cloud-sql-proxy:2.28.1")

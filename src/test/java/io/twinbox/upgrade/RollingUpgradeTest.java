@@ -78,7 +78,7 @@ class RollingUpgradeTest extends TwinboxTest {
         current.sigterm();
         current.exitCode();
       }
-      // Run the statement that docs/upgrade-from-0.2.md prescribes for a rollback.
+      // Run the statement that docs/older-upgrades/upgrade-from-0.2.md prescribes for a rollback.
       jdbc.execute(
           """
           UPDATE transactional_inbox_dead_letter
