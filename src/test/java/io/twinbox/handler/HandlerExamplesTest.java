@@ -78,7 +78,7 @@ class HandlerExamplesTest extends TwinboxTest {
 
   @Test
   void theScriptOfTheManualRunsUnchangedAndTakesEffectOnce() throws IOException {
-    String page = Files.readString(Path.of("docs/add-a-topic.md"));
+    String page = Files.readString(Path.of("docs/handlers.md"));
     String[] parts = page.split("## Run an SQL script unchanged")[1].split("```.*\n");
     topicFile("handle.camel.yaml", parts[1]);
     topicFile("close-day.sql", parts[3]);

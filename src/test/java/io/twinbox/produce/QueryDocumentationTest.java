@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs every query of docs/query.md. */
+/** Runs every query of docs/query.md and docs/query-recipes.md. */
 class QueryDocumentationTest extends ProduceFixture {
 
   private static final Path USAGE =
@@ -19,7 +19,9 @@ class QueryDocumentationTest extends ProduceFixture {
 
   private static List<String> examples(String naming) throws IOException {
     return Pattern.compile("```sql\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("docs/query.md")))
+        .matcher(
+            Files.readString(Path.of("docs/query.md"))
+                + Files.readString(Path.of("docs/query-recipes.md")))
         .results()
         .map(match -> match.group(1))
         .filter(Pattern.compile(naming).asPredicate())

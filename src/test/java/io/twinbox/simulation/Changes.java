@@ -207,7 +207,7 @@ final class Changes {
     world.story.tell(Kind.RENAME_SOURCE, "twinbox.source is renamed.");
     for (Order order : world.model.orders) {
       // Orders that are still only in BigQuery may never arrive, because `produce` skips rows from
-      // before the source was renamed (docs/add-a-topic.md).
+      // before the source was renamed (docs/change-a-running-system.md).
       if (order.origin() == Origin.QUERY && !world.inOutbox("true").containsValue(order.number())) {
         machines.consumers.forEach(consumer -> world.model.excuse(consumer.name, order.number()));
       }

@@ -62,7 +62,9 @@ class QueryWarningsTest {
   void theQueriesInTheManualTheExamplesAndTheTemplateGetNoWarnings() throws Exception {
     List<String> queries = new ArrayList<>();
     Pattern.compile("(?s)```sql\n(.*?)```")
-        .matcher(Files.readString(Path.of("docs/query.md")))
+        .matcher(
+            Files.readString(Path.of("docs/query.md"))
+                + Files.readString(Path.of("docs/query-recipes.md")))
         .results()
         .forEach(recipe -> queries.add(recipe.group(1)));
     for (Path folder :

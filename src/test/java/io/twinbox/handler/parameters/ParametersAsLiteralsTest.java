@@ -39,7 +39,7 @@ import org.springframework.aop.framework.ProxyFactory;
 
 /**
  * Tests that binding a value as an SQL parameter gives the same result as writing it as a literal.
- * add-a-topic.md documents the exceptions. Run more cases with {@code -Dseeds=1-100}.
+ * handlers.md documents the exceptions. Run more cases with {@code -Dseeds=1-100}.
  */
 class ParametersAsLiteralsTest {
 
@@ -321,7 +321,7 @@ class ParametersAsLiteralsTest {
     }
   }
 
-  /** Returns whether docs/add-a-topic.md allows a stale parameter type after this type change. */
+  /** Returns whether docs/handlers.md allows a stale parameter type after this type change. */
   private static boolean mayKeepOldType(Type before, Type after) {
     String exact = "numeric.*|.*Amount.|float8|real|date|.*day|uuid|bool";
     return before.isArray() != after.isArray()
