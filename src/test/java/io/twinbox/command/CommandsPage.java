@@ -25,7 +25,7 @@ final class CommandsPage {
       """
       # Commands
 
-      Run a command as `twinbox NAME`, either [on your machine](install.md) or in a pod. `twinbox NAME --help` prints what this page says about it, and `twinbox --version` prints the version.
+      Run a command as `twinbox NAME`, either [on your machine](install.md) or in a container with Twinbox's image. `twinbox NAME --help` prints what this page says about it, and `twinbox --version` prints the version.
 
       - Commands read the same [settings](settings.md) as Twinbox's other processes. Use `--topic` or `--consumer` to [select what a command works on](operate.md#select-a-topic-or-a-consumer).
       - A command that is marked **archive only** is in the archive and in `twinbox-dev.jar`, but not in the image or `twinbox.jar`.
