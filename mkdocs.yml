@@ -27,82 +27,88 @@ validation:
 
 not_in_nav: |
   /adr/
+  /older-upgrades/
   /source/
+  /upgrade-from-0.2.md
+  /upgrade-from-0.5.md
 
 nav:
-  - Start:
+  - The core path:
       - Overview: index.md
-      - install.md
-      - tutorial.md
-      - tutorial-bigquery.md
-      - only-an-outbox.md
-      - concepts.md
-  - Build:
-      - Your project:
+      - All pages: contents.md
+      - Learn:
+          - install.md
+          - tutorial-bigquery.md
+          - concepts.md
+      - Build:
           - start-a-project.md
           - add-a-topic.md
+          - query.md
+      - Run:
+          - serve.md
+          - configure.md
+          - go-live.md
+      - Operate:
+          - operate.md
+          - runbook.md
+          - restore.md
+  - Guides:
+      - Handlers:
+          - handlers.md
           - test-a-topic.md
           - change-your-tables.md
-      - Events:
+      - BigQuery and amounts:
+          - query-recipes.md
+          - preview.md
+          - reconcile.md
+      - Other events:
           - emit-from-a-service.md
+          - only-an-outbox.md
           - schedule.md
           - other-publishers.md
           - subscribe-without-twinbox.md
-      - BigQuery and amounts:
-          - query.md
-          - preview.md
-          - reconcile.md
-      - External services:
-          - call-an-external-service.md
-          - write-a-request.md
-          - connect-to-a-service.md
-          - send-email.md
-          - send-webhooks.md
+      - Production:
+          - cloud-run.md
+          - staging.md
+          - console.md
+          - change-a-running-system.md
+          - backups.md
       - Advanced:
+          - edit-built-in-routes.md
           - share-transactions.md
           - add-jars.md
-          - edit-built-in-routes.md
       - Examples:
-          - source/examples/shop/README.md
           - source/examples/billing/README.md
-  - Deploy:
-      - serve.md
-      - cloud-run.md
+          - source/examples/shop/README.md
+  - Calls:
+      - tutorial.md
+      - call-an-external-service.md
+      - write-a-request.md
+      - connect-to-a-service.md
+      - send-email.md
+      - send-webhooks.md
+      - restore-calls.md
+  - Kubernetes:
       - deploy.md
-      - configure.md
-      - staging.md
+      - operate-kubernetes.md
       - capacity.md
       - deploy-variants.md
-      - go-live.md
-  - Operate:
-      - operate.md
-      - console.md
-      - runbook.md
-      - change-a-running-system.md
-      - restore.md
-      - backups.md
-      - upgrade.md
   - Reference:
-      - commands.md
-      - settings.md
-      - sql.md
-      - reference.md
-      - payload-encoding.md
-      - guarantees.md
-      - source/SECURITY.md
-      - benchmarks.md
-  - Appendix:
+      - Interfaces:
+          - commands.md
+          - settings.md
+          - sql.md
+          - reference.md
+          - payload-encoding.md
+      - What to expect:
+          - guarantees.md
+          - stability.md
+          - source/SECURITY.md
+          - benchmarks.md
       - Versions:
           - source/CHANGELOG.md
+          - upgrade.md
           - upgrade-from-0.9.md
-          - upgrade-from-0.8.md
-          - upgrade-from-0.7.md
-          - upgrade-from-0.6.md
-          - upgrade-from-0.5.md
-          - upgrade-from-0.4.md
-          - upgrade-from-0.3.md
-          - upgrade-from-0.2.md
-          - upgrade-from-0.1.md
       - For contributors:
           - source/CONTRIBUTING.md
           - architecture.md

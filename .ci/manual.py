@@ -21,6 +21,8 @@ def address(path: Path) -> Path:
     """Returns where a file or folder of the repository is on the website."""
     if path == ROOT / "README.md":
         return Path("index.md")
+    if path == DOCS / "README.md":
+        return Path("contents.md")
     if path.is_dir():
         return address(path / "index.md")
     if path.is_relative_to(DOCS):
@@ -58,8 +60,8 @@ def with_site_links(path: Path, pages: list[Path]) -> str:
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
     pages = [ROOT / "README.md", *DOCS.rglob("*.md")]
+    for original in files.documentation_pages():
+        files.remove(original)
     for path in pages:  # The list grows as links are found.
         uri = str(address(path))
-        if original := files.get_file_from_path(uri):
-            files.remove(original)
         files.append(File.generated(config, uri, content=with_site_links(path, pages)))

@@ -41,17 +41,20 @@ class DocumentationTest {
   }
 
   /** A code block after a link and a colon is an excerpt of the linked file. */
-  @Test
-  void anExcerptMatchesItsFile() throws IOException {
-    for (String name :
-        List.of("architecture", "emit-from-a-service", "subscribe-without-twinbox")) {
-      Path page = Path.of("docs", name + ".md");
-      List<MatchResult> blocks = matches(CODE_OF_FILE, page);
-      assertThat(blocks).as(name).isNotEmpty();
-      for (MatchResult block : blocks) {
-        assertThat(Files.readString(page.resolveSibling(block.group(2))))
-            .containsIgnoringWhitespaces(block.group(3));
-      }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "README.md",
+        "docs/architecture.md",
+        "docs/emit-from-a-service.md",
+        "docs/subscribe-without-twinbox.md"
+      })
+  void anExcerptMatchesItsFile(Path page) throws IOException {
+    List<MatchResult> blocks = matches(CODE_OF_FILE, page);
+    assertThat(blocks).isNotEmpty();
+    for (MatchResult block : blocks) {
+      assertThat(Files.readString(page.resolveSibling(block.group(2))))
+          .containsIgnoringWhitespaces(block.group(3));
     }
   }
 
@@ -133,12 +136,18 @@ class DocumentationTest {
         .toList();
   }
 
+  /** Compares names, because an older upgrade page may have left a pointer with the same name. */
   @Test
-  void theReadmeListsEveryPage() throws IOException {
-    assertThat(matches(LINK, Path.of("README.md")))
-        .extracting(link -> Path.of(link.group(1)))
+  void theIndexListsEveryPage() throws IOException {
+    Path index = Path.of("docs/README.md");
+    assertThat(matches(LINK, index))
+        .extracting(link -> Path.of(link.group(1)).getFileName())
         .containsAll(
-            documents().stream().filter(page -> Path.of("docs").equals(page.getParent())).toList());
+            documents().stream()
+                .filter(page -> page.startsWith("docs") && !page.startsWith("docs/adr"))
+                .filter(page -> !page.equals(index))
+                .map(Path::getFileName)
+                .toList());
   }
 
   @Test
