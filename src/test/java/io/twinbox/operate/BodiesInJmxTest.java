@@ -35,7 +35,9 @@ class BodiesInJmxTest {
         call,
         Files.readString(call)
             .replace("${properties:provider.key}", "{{provider.key}}")
-            .replace("{{twinbox.consumer}}", "payments?responseTimeout=3600000"));
+            .replace(
+                "{{twinbox.consumer}}",
+                "{{provider.key}}?key=RAW({{provider.key}})&responseTimeout=3600000"));
     try (SampleServices services = new SampleServices(TwinboxTest.createDatabase());
         TwinboxProcess serve =
             TwinboxProcess.command(

@@ -28,6 +28,7 @@ public final class HttpSteps {
     camel.getRegistry().bind("https-component", http(settings));
     camel.getCamelContextExtension().addInterceptStrategy(callRequests());
     camel.getCamelContextExtension().setHeadersMapFactory(new GuardedHeaders());
+    camel.getManagementStrategy().setManagementObjectStrategy(new HiddenUrls());
   }
 
   public static void prepare(CamelContext camel, List<RouteDefinition> routes) {
