@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLHandshakeException;
@@ -137,7 +138,7 @@ final class HttpFailure {
   }
 
   /** Describes a failed request. Never quotes an invalid URL, which may contain a token. */
-  static String describe(Throwable failure) {
+  static String describe(Throwable failure, UnaryOperator<String> hideCredentials) {
     if (Throwables.getRootCause(failure) instanceof URISyntaxException invalid) {
       return "The URL is not valid: " + invalid.getReason();
     }
@@ -155,6 +156,7 @@ final class HttpFailure {
                 .limit(5)
                 .collect(Collectors.joining(", "));
     return "The service answered %d%s"
-        .formatted(response.getStatusCode(), codes.isEmpty() ? "" : ": " + codes);
+        .formatted(
+            response.getStatusCode(), codes.isEmpty() ? "" : ": " + hideCredentials.apply(codes));
   }
 }

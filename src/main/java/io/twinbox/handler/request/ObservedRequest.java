@@ -108,6 +108,17 @@ public final class ObservedRequest {
     }
   }
 
+  /** Hides this request's credentials in the error codes of its response. */
+  String hideIn(String codes, Secrets settings) {
+    try {
+      return sent == null
+          ? codes
+          : new SentCredentials(sent, settings.secretTexts()).hideIn(codes, codes.length());
+    } catch (IOException | RuntimeException e) {
+      return "(hidden)";
+    }
+  }
+
   /** Describes a response that was too large, of which Camel got only the beginning, or null. */
   String tooLarge() {
     return tooLarge;
@@ -181,7 +192,7 @@ public final class ObservedRequest {
           request.containsHeader("Authorization")
               && (answer.head.getCode() == 401 || answer.body.text().contains("invalid_client"));
       throw new IOException(
-          HttpFailure.describe(asFailure(answer.head, answer.body.text()))
+          HttpFailure.describe(asFailure(answer.head, answer.body.text()), codes -> codes)
                   .replace("The service", "The token endpoint")
               + (refusesBasic ? BASIC_ADVICE : ""));
     } else if (answer.body.excess() != null) {

@@ -283,8 +283,9 @@ public final class RequestSequence {
     } catch (RuntimeException e) {
       failure = failLocally(e);
     }
+    Secrets secrets = Secrets.of(exchange.getContext());
     if (lastRequest != null) {
-      refusal = failure == null ? "" : lastRequest.refusal(Secrets.of(exchange.getContext()));
+      refusal = failure == null ? "" : lastRequest.refusal(secrets);
     }
     if (failure != null) {
       String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
@@ -295,7 +296,10 @@ public final class RequestSequence {
               || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
           mayHaveBeenMade,
           (step == null ? "" : step + ": ")
-              + Secrets.of(exchange.getContext()).hide(HttpFailure.describe(failure))
+              + secrets.hide(
+                  HttpFailure.describe(
+                      failure,
+                      codes -> lastRequest == null ? codes : lastRequest.hideIn(codes, secrets)))
               + (namesHost ? " (host %s)".formatted(chosenHost) : ""),
           HttpFailure.status(failure),
           HttpFailure.retryAfter(failure),

@@ -110,6 +110,16 @@ class RefusalTest extends CallRouteFixture {
   }
 
   @Test
+  void aTokenFromATableStaysOutOfTheErrorCodes() {
+    rows = "[{\"token\": \"%s\"}]".formatted(TOKEN);
+    provider.answerWith(
+        request -> new Answer(401, "{\"code\": \"expired\", \"error\": \"%s\"}".formatted(TOKEN)));
+
+    assertThat(failure("- to: sql:SELECT token FROM tenant?outputHeader=Authorization\n" + CHARGE))
+        .hasMessageEndingWith("401: expired, (hidden)");
+  }
+
+  @Test
   void aCredentialIsHiddenBeforeTheTextIsCut() {
     assertThat(
             refusal(CHARGE + "?key=" + TOKEN, 500, ".".repeat(4093) + TOKEN + "x".repeat(20_000)))
