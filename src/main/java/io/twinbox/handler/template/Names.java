@@ -19,16 +19,20 @@ public final class Names {
   public static final String DATA =
       START + "(?:\\w+:)?(?:\\w*[bB]ody|header|variable|exchange|in\\.)";
 
-  /** The internal function that {@link #confine} puts around each value. */
-  static final String PART = "namePart";
+  /** The internal functions that {@link #confine} puts around each value. */
+  static final String SETTING_PART = "settingPart";
+
+  static final String FILE_PART = "filePart";
 
   private static final Pattern NAME =
       Pattern.compile(
-          "%1$sproperties(?:Exist)?:(?:%2$s|[^{}:])*+|(?:%1$sload\\(|^resource:)(?:%2$s|[^{}])*+"
+          "(%1$sproperties)(?:Exist)?:(?:%2$s|[^{}:])*+|(?:%1$sload\\(|^resource:)(?:%2$s|[^{}])*+"
               .formatted(START, FUNCTION));
   private static final Pattern VALUE = Pattern.compile("(?!^)" + FUNCTION);
   private static final Pattern READS_MESSAGE = Pattern.compile(DATA);
-  private static final Pattern SYNTAX = Pattern.compile("[{}:?%\\\\]|\\.\\.|@@|^!");
+  private static final Pattern SETTING_SYNTAX =
+      Pattern.compile("[{}:\\\\]|@@|^[!?]|\\?(?=nested=)");
+  private static final Pattern FILE_SYNTAX = Pattern.compile(SETTING_SYNTAX + "|[?%]|\\.\\.");
 
   private Names() {}
 
@@ -47,12 +51,15 @@ public final class Names {
                         .replaceAll(
                             value ->
                                 READS_MESSAGE.matcher(value.group()).find()
-                                    ? "\\${" + PART + "($0)}"
+                                    ? "\\${"
+                                        + (name.group(1) == null ? FILE_PART : SETTING_PART)
+                                        + "($0)}"
                                     : "$0")));
   }
 
   /** Replaces the signs that have a meaning in a name, so that no setting or file is found. */
-  static String asPart(String value) {
-    return value == null ? null : SYNTAX.matcher(value).replaceAll("\uFFFD");
+  static String asPart(String function, String value) {
+    Pattern syntax = function.equals(FILE_PART) ? FILE_SYNTAX : SETTING_SYNTAX;
+    return value == null ? null : syntax.matcher(value).replaceAll("\uFFFD");
   }
 }

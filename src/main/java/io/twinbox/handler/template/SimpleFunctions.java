@@ -26,7 +26,8 @@ import org.apache.camel.util.StringQuoteHelper;
  */
 public final class SimpleFunctions extends ForwardingMap<String, Expression> {
 
-  private static final String NAMES = "(map|list|minorUnits|html|optional|" + Names.PART + ")\\(";
+  private static final String NAMES =
+      "(map|list|minorUnits|html|optional|" + Names.SETTING_PART + "|" + Names.FILE_PART + ")\\(";
   private static final Pattern USE = Pattern.compile("\\{" + NAMES);
   private static final Pattern CALL = Pattern.compile(NAMES + "(.+)\\)", Pattern.DOTALL);
 
@@ -84,9 +85,10 @@ public final class SimpleFunctions extends ForwardingMap<String, Expression> {
     if (name.equals("optional")) {
       return optional(String.join(",", arguments));
     }
-    if (name.equals(Names.PART)) {
+    if (name.equals(Names.SETTING_PART) || name.equals(Names.FILE_PART)) {
       Expression value = argument(String.join(",", arguments));
-      return Texts.wrap(value, exchange -> Names.asPart(value.evaluate(exchange, String.class)));
+      return Texts.wrap(
+          value, exchange -> Names.asPart(name, value.evaluate(exchange, String.class)));
     }
     if (name.equals("map")) {
       if (arguments.length % 2 != 0) {

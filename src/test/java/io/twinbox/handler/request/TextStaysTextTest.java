@@ -275,6 +275,15 @@ class TextStaysTextTest extends CallRouteFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"19%", "1..10", "other?", "a b", "eu/de"})
+  void aTextWithPunctuationFindsItsSettingInsteadOfTheDefault(String text) {
+    settings.setProperty("vat." + text, "19");
+    handlers.load(handlerDir, PARSE + "- setBody: {simple: '${properties:vat.${body[text]}:0}'}");
+
+    assertThat(handle(text)).isEqualTo("19");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"constant: price.gold", "simple: 'price.${header.text}'"})
   void aRouteCanChooseASettingWithAVariableThatHoldsItsOwnText(String value) {
     handlers.load(
