@@ -77,6 +77,7 @@ class SkippedWorkTest {
           ${header.b}              | setVariable: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#${variable.a} AS int)"
           ${variable.price}        | to: {uri: "sql:SELECT 1 WHERE false?outputType=SelectOne", variableReceive: price} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${header.price}          | to: "sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=price" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${header.p}              | setHeader: {name: p, simple: "${body[none]}"} THEN to: {uri: "sql:SELECT 1 WHERE false", parameters: {outputType: SelectOne, outputHeader: p}} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${body}                  | to: "sql:SELECT 1 WHERE false?outputType=SelectOne" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${body[liens]}           | split: {simple: "VALUE", steps: [log: a]}
           ${body[none]}            | split: {simple: "VALUE", steps: [log: a]}

@@ -12,11 +12,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
+import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SplitDefinition;
+import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
 
 /**
@@ -29,6 +34,7 @@ import org.apache.camel.model.language.ExpressionDefinition;
 public final class RequiredValues {
 
   private static final String SPLIT = "split";
+  private static final Pattern OUTPUT_HEADER = Pattern.compile("[?&]outputHeader=([^&]+)");
 
   private RequiredValues() {}
 
@@ -36,28 +42,49 @@ public final class RequiredValues {
     if (!Edition.includes(camel, ofCall ? Edition.V0_9 : Edition.V0_10)) {
       return;
     }
+    Set<String> results = resultsOf(steps);
     for (ProcessorDefinition<?> step : steps) {
-      Steps.assignments(step).forEach((name, value) -> watch(camel, value, name));
-      Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY));
+      Steps.assignments(step)
+          .forEach((name, value) -> watch(camel, value, name, !results.contains(name)));
+      Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY, false));
       if (step instanceof SplitDefinition split && Edition.includes(camel, Edition.V0_10)) {
-        watch(camel, split.getExpression(), SPLIT);
+        watch(camel, split.getExpression(), SPLIT, false);
       }
     }
   }
 
-  private static void watch(CamelContext camel, ExpressionDefinition value, String target) {
+  /** Returns the variables and headers that get the result of a statement or a request. */
+  private static Set<String> resultsOf(List<ProcessorDefinition<?>> steps) {
+    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    for (ProcessorDefinition<?> step : steps) {
+      if (step instanceof ToDefinition to) {
+        names.add("variable." + to.getVariableReceive());
+        OUTPUT_HEADER
+            .matcher(to.getEndpointUri())
+            .results()
+            .forEach(it -> names.add("header." + it.group(1)));
+      } else if (step instanceof EnrichDefinition enrich) {
+        names.add("variable." + enrich.getVariableReceive());
+      }
+    }
+    return names;
+  }
+
+  private static void watch(
+      CamelContext camel, ExpressionDefinition value, String target, boolean keepsReason) {
     if (value != null && !value.getLanguage().equals("constant")) {
       String source = Steps.asSimple(value).orElse("${…}");
       Steps.decorate(
           camel,
           value,
           original ->
-              Texts.wrap(original, exchange -> evaluate(original, source, target, exchange)));
+              Texts.wrap(
+                  original, exchange -> evaluate(original, source, target, keepsReason, exchange)));
     }
   }
 
   private static Object evaluate(
-      Expression original, String source, String target, Exchange exchange) {
+      Expression original, String source, String target, boolean keepsReason, Exchange exchange) {
     List<Absent> found = new ArrayList<>();
     Object value = Absent.collect(found, source, () -> original.evaluate(exchange, Object.class));
     RequestSequence call = RequestSequence.of(exchange);
@@ -70,8 +97,8 @@ public final class RequiredValues {
       requireList(value, worst, source);
       return value;
     }
-    // Record why the value is null. Leave out the body, which other kinds of steps also set.
-    if (coversAll && value == null && !target.equals(Assignments.BODY)) {
+    // Record why the value is null, unless another kind of step may replace it with its own null.
+    if (coversAll && value == null && keepsReason) {
       worst.storeIn(target, exchange);
     }
     if (worst == null || (coversAll && value == null && !target.startsWith("header."))) {

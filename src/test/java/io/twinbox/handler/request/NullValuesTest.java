@@ -73,6 +73,12 @@ class NullValuesTest extends CallRouteFixture {
       strings = {
         "- to: sql:SELECT 1?outputType=SelectOne\n" + CHARGE,
         "- setBody: {variable: amount}\n" + CHARGE,
+        """
+        - setVariable: {name: a, simple: '${optional(${body[amount]})}'}
+        - to: {uri: 'sql:SELECT 2?outputType=SelectOne', variableReceive: a}
+        - setBody: {simple: '${map(amount, ${variable.a})}'}
+        """
+            + CHARGE,
         "- setBody: {simple: '${optional(${body[amount]})}'}\n" + CHARGE,
         "- setBody: {simple: '${map(amount, ${variable.amount})}'}\n" + CHARGE,
         "- setBody: {simple: '${map(text, Paid ? Thanks, amount, ${body[amount]})}'}\n" + CHARGE,
