@@ -79,7 +79,10 @@ final class ExpressionCheck {
               "Write the argument in quotes."),
           new Rule(
               "simple",
-              "START(?:FUNCTION|[^{}])*?START\\w[^{}]*\\([^{}]*FUNCTION(?:[^{}'\"]|'[^{}']*'|\"[^{}\"]*\")*+['\"][^{}'\"]*DATA.*\\s\\?\\s",
+              "START"
+                  + upTo(
+                      "FUNCTION|[^{}]",
+                      "START\\w[^{}]*\\([^{}]*FUNCTION(?:[^{}'\"]|'[^{}']*'|\"[^{}\"]*\")*+['\"][^{}'\"]*DATA.*\\s\\?\\s"),
               RUNS_TEXT + "Camel runs a quoted value inside a function before `?`",
               "Remove the quotes around the value, or use `iif`."));
 
@@ -127,7 +130,10 @@ final class ExpressionCheck {
               KEEP_DECIMALS),
           new Rule(
               "simple",
-              "START(?:FUNCTION|[^{}?])*?\\s(?:[<>]=?\\s|[!=]=\\s+[\\d-])(?:FUNCTION|[^{}?])*+(?<=\\s)\\?\\s",
+              "START"
+                  + upTo(
+                      "FUNCTION|[^{}?]",
+                      "\\s(?:[<>]=?\\s|[!=]=\\s+[\\d-])(?:FUNCTION|[^{}?])*+(?<=\\s)\\?\\s"),
               "a comparison before `?` drops decimals, so 100.75 > 100 is false",
               "Write ${iif(${body[total]} > 100,large,small)}."),
           new Rule(
@@ -158,6 +164,11 @@ final class ExpressionCheck {
     }
     // A header that the route has not set yet may be an attribute of the message.
     assigned.keySet().removeIf(name -> name.startsWith("header."));
+  }
+
+  /** Works like {@code (?:part)*?end}, which would overflow the stack on a long expression. */
+  private static String upTo(String part, String end) {
+    return "(?:(?!%2$s)(?:%1$s))*+%2$s".formatted(part, end);
   }
 
   /** Returns what a value is made of. Assumes that a language such as XPath reads the body. */

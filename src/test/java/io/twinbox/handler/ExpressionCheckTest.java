@@ -46,6 +46,13 @@ class ExpressionCheckTest {
     return "setBody: {simple: \"%s\"}".formatted(expression);
   }
 
+  @Test
+  void aVeryLongExpressionCanBeChecked() {
+    assertThat(
+            check(setBody("${map(" + "a_long_field_name, ${body[id]}, ".repeat(500) + "last, 1)}")))
+        .isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
