@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which copies of built-in routes are accepted. */
@@ -159,6 +160,33 @@ class RouteCopyTest {
         .containsExactly(
             "this folder does not run the route produce",
             "this folder does not run the route publish");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "${header.region}",
+        "${headers[Region]}",
+        "header: {expression: region}",
+        "sql:CALL book(:#region)"
+      })
+  void aHandlerCannotReadAnAddedAttribute(String use) throws IOException {
+    Path topic = dir.getParent();
+    Files.writeString(
+        EditableRoute.PUBLISH.fileIn(topic),
+        CopyEdits.before(
+            "publish-send",
+            "setHeader: {name: region, constant: eu}",
+            EditableRoute.PUBLISH.newCopy()));
+    Files.writeString(dir.resolve("handle.camel.yaml"), "${body[region]} ${header.region_id}");
+    assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
+
+    Files.writeString(dir.resolve("handle.camel.yaml"), use);
+
+    assertThat(ProjectCheck.check(List.of(topic)))
+        .singleElement()
+        .asString()
+        .contains("handle.camel.yaml reads this attribute");
   }
 
   @Test

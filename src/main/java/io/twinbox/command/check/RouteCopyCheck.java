@@ -5,6 +5,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.files.TopicFile;
 import io.twinbox.handler.EditableRoute;
 import io.twinbox.handler.RouteCopy;
 import io.twinbox.handler.TopicCamel;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.SetHeaderDefinition;
 
@@ -29,7 +31,7 @@ public final class RouteCopyCheck {
     EditableRoute.copiedInto(dir).forEach(route -> misplaced(route, dir).ifPresent(findings::add));
     if (EditableRoute.PUBLISH.hasCopyIn(dir)) {
       try {
-        findings.addAll(attributesInKeys(dir));
+        findings.addAll(attributesInUse(dir));
       } catch (StartupException | IllegalArgumentException e) {
         // The checks of a single folder report a broken copy or setting.
       }
@@ -48,7 +50,7 @@ public final class RouteCopyCheck {
                 "The copy belongs in %s.".formatted(route.folderKind)));
   }
 
-  private static List<Finding> attributesInKeys(Path dir) {
+  private static List<Finding> attributesInUse(Path dir) {
     CamelContext camel =
         TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
     List<Finding> findings = new ArrayList<>();
@@ -65,9 +67,30 @@ public final class RouteCopyCheck {
                       .formatted(Folders.name(other.dir())),
                   "Set the attribute for each event, in query.sql or with outbox_put."));
         }
+        for (Path file : readers(header.getName(), other.dir())) {
+          findings.add(
+              Finding.at(
+                  header,
+                  "%s reads this attribute, but would miss it after a restore, because it is not in the outbox"
+                      .formatted(file),
+                  "Set the attribute for each event, in query.sql or with outbox_put. If that file means something else, rename the attribute."));
+        }
       }
     }
     return findings;
+  }
+
+  /** Finds a consumer's files that read a header. The copy of consume may, as it only observes. */
+  private static List<Path> readers(String header, Path dir) {
+    Pattern use =
+        Pattern.compile(
+            "(?i)(\\bheader(s|As)?[.:(\\[]\\W*(expression\\W+)?|:[#?](in:)?)"
+                + Pattern.quote(header)
+                + "(?![\\w-])");
+    return Folders.list(dir, "*.{camel.yaml,sql}").stream()
+        .filter(file -> Folders.hasHandler(dir) && !file.equals(EditableRoute.CONSUME.fileIn(dir)))
+        .filter(file -> use.matcher(TopicFile.read(file)).find())
+        .toList();
   }
 
   private static List<Folder> ofSameTopic(Path dir) {
