@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import io.twinbox.command.cli.Input;
+import io.twinbox.config.Edition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,11 @@ final class BackfillCommand implements Runnable {
       settings.addAll(
           List.of("--twinbox.edition=0.9", "--twinbox.produce.max-events=" + maxEvents));
     }
-    produce.requireDeployedVariables();
+    if (maxEvents == null && Edition.includes(produce.environment(), Edition.V0_9)) {
+      produce.requireDeployedVariables("twinbox.produce.max-events");
+    } else {
+      produce.requireDeployedVariables();
+    }
     produce.runWith(settings.toArray(String[]::new));
   }
 }
