@@ -14,14 +14,17 @@ WITH source AS (
   FROM produce_schedule AS s
   WHERE topic_name = :topic AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source, backfill) = (s.topic_name, s.source, ''))
 ),
+-- If services emit to the topic too, allow a day for their events.
+services AS (
+  SELECT CAST(:waiting_since AS timestamptz) - interval '1 day' AS until, max(done_at) AS newest
+  FROM pubsub_outbox_done
+  WHERE topic_name = :topic AND done_at >= :from AND source NOT IN (SELECT source FROM produce_watermark)
+  HAVING count(*) > 0
+),
 -- Between the runs of a scheduled query, its nightly `reconcile` shows up to which time no row is waiting. Amounts can then be compared right up to
 -- the last run, and beyond it if services emit to the topic too. That `reconcile` sees no rows if the watermarks are ids.
 confirmed AS (
-  SELECT source, least(until, checked_at - lookback, greatest(read_at, (
-           SELECT CAST(:waiting_since AS timestamptz) - interval '1 day'
-           FROM pubsub_outbox_done
-           WHERE topic_name = :topic AND done_at >= :from AND source NOT IN (SELECT source FROM produce_watermark)
-           HAVING count(*) > 0))) AS complete_until
+  SELECT source, checked_at, least(until, checked_at - lookback, greatest(read_at, (SELECT until FROM services))) AS complete_until
   FROM source AS s
   JOIN produce_schedule USING (source)
   CROSS JOIN LATERAL (SELECT until, checked_at FROM reconcile_result
@@ -34,7 +37,10 @@ confirmed AS (
 scheduled AS (
   SELECT greatest(coalesce(read_at - lookback, 'epoch'), complete_until) AS until, lookback, read_at, source,
          -- A source with a schedule counts as up to date until its next run is overdue, however long ago it was last read.
-         CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at
+         CASE WHEN overdue < interval '2 days' AND :waiting_since > now() - interval '2 days' THEN read_at END AS current_at,
+         -- Without a recent confirmation, a query that has not run for a day would keep the services' newer events from being compared.
+         CASE WHEN (checked_at > now() - interval '50 hours') IS NOT TRUE AND read_at < CAST(:waiting_since AS timestamptz) - interval '26 hours'
+              THEN (SELECT until FROM services WHERE newest > read_at - lookback) END AS services_until
   FROM source
   LEFT JOIN confirmed USING (source)
   LEFT JOIN (SELECT source, overdue FROM produce_schedule WHERE topic_name = :topic AND seen_at > now() - interval '2 days') AS own USING (source)
@@ -42,7 +48,7 @@ scheduled AS (
   WHERE last_run > (SELECT max(last_run) FROM source) - interval '2 days' OR overdue IS NOT NULL
   UNION ALL
   -- If `produce` has never run for the topic, its events come from elsewhere, with an unknown delay. Allow at least a day for that delay.
-  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL, NULL, NULL
+  SELECT CAST(:waiting_since AS timestamptz) - lookback, lookback, NULL, NULL, NULL, NULL
   FROM greatest(CAST(:lookback AS interval), interval '1 day') AS lookback
   WHERE NOT EXISTS (TABLE source)
 ),
@@ -55,9 +61,9 @@ recent AS (
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (TABLE recent))) AS until,
-         -- A rare query is on schedule, but more than a day behind another query of the topic. Without it, the time range would end at "ahead".
-         min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours') AS rare_query,
-         date_trunc('second', least(max(until), (TABLE recent))) AS ahead,
+         -- A rare query is on schedule, but more than a day behind the topic's services or another query. Without it, the range would end at "ahead".
+         min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours' OR current_at < services_until) AS rare_query,
+         date_trunc('second', least(max(greatest(until, services_until)), (TABLE recent))) AS ahead,
          max(lookback) AS lookback,
          coalesce(min(current_at), now()) AS current_at,
          coalesce(min(until) FILTER (WHERE current_at IS NULL), now()) AS others_until
