@@ -121,6 +121,20 @@ class OpenFaultsTest extends TotalsTestBase {
     assertThat(troubleAfterANight()).isEmpty();
   }
 
+  @Test
+  void aRunByHandWithEmptyTotalsDoesNotEndADifference() throws IOException {
+    row("C-1", "EUR", "20", "200", daysAgo(3));
+    published("applied", daysAgo(3), true);
+    reconcile("--scheduled");
+
+    totals(
+        "SELECT SUM(amount) AS total FROM billing.usage WHERE arrived >= @since AND arrived < @until AND FALSE",
+        "SELECT sum(amount) AS total FROM booking WHERE arrived >= :since AND arrived < :until AND false");
+
+    assertThat(result()).isEqualTo("nothing compared");
+    assertThat(trouble()).containsExactly("ledger/revenue different needs repair");
+  }
+
   private void runFiveDaysAgo(String nextRun) {
     jdbc.update(
         """
@@ -159,6 +173,34 @@ class OpenFaultsTest extends TotalsTestBase {
     published("from a service", daysAgo(3), true);
     reconcile("--scheduled");
     assertThat(troubleAfterANight()).containsExactly("ledger/revenue different needs repair");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 50, 0", "false, 500, 1", "true, 50, 0", "true, 500, 1"})
+  void aRareQueryWithoutANightlyRunDoesNotHideTheAmountsOfAService(
+      boolean hasRun, String booked, int alarms) throws IOException {
+    jdbc.execute("UPDATE reconcile_pair SET scheduled_since = now() - interval '9 days'");
+    if (hasRun) {
+      runFiveDaysAgo("20 days");
+      row("from the query", "EUR", "1", "1", daysAgo(6));
+    } else {
+      jdbc.execute("INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', 'on-demand')");
+    }
+    row("from a service", "EUR", "50", booked, daysAgo(3));
+    published("from a service", daysAgo(3), true);
+    jdbc.execute("UPDATE pubsub_outbox_done SET source = 'shop'");
+
+    assertThat(troubleAfterANight()).hasSize(alarms);
+  }
+
+  @Test
+  void aBrokenQueryIsReportedBeforeItsFirstRun() throws IOException {
+    query(QUERY.replace("billing.usage", "billing.gone"));
+    jdbc.execute("INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', 'on-demand')");
+    row("C-1", "EUR", "1", null, daysAgo(3));
+
+    assertThat(result("--scheduled")).as("%s %s", out, err).isEqualTo("failed");
+    assertThat(trouble()).singleElement().asString().startsWith("ledger/revenue failed");
   }
 
   @Test

@@ -269,6 +269,10 @@ class TotalsTest extends TotalsTestBase {
 
     assertThat(out.toString())
         .containsSubsequence(
-            "query.sql:1:", "The amounts are equal", "mails", "1  unpublished", "has no totals");
+            "query.sql:1:",
+            "No amounts were found to differ",
+            "mails",
+            "1  unpublished",
+            "has no totals");
   }
 }

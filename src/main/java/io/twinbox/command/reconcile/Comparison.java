@@ -133,6 +133,10 @@ public final class Comparison {
 
   /** Streams up to {@code limit} differences, sorted by their grouping columns. */
   public void forEachDifference(long limit, Consumer<Amount> difference) {
+    if (totals.isEmpty()) {
+      // This comparison has not run, so the table can only have rows of an earlier one.
+      return;
+    }
     jdbc.getJdbcOperations()
         .execute(
             (ConnectionCallback<Void>)

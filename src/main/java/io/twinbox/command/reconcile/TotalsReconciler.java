@@ -30,7 +30,7 @@ public final class TotalsReconciler {
   private static final String DAILY_LIMIT = "twinbox.produce.max-bytes-billed-per-day";
   private static final int RECORDED_DIFFERENCES = 10;
   private static final String HELD_BACK =
-      "The query with the source %s runs more rarely than another query of this topic, so its unread rows can hide wrong amounts. Run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
+      "The query with the source %s runs more rarely than this topic gets other events. The totals differ, either by its unread rows or by wrong amounts. To find out, look at those rows with preview, run the query if they may be billed, and reconcile again. To prevent this, run it every day, or move it to a topic of its own. That is a rename: follow docs/reconcile.md#a-frequent-and-a-rare-query, or its old rows are billed again.";
 
   private final Environment settings;
   private final NamedParameterJdbcTemplate jdbc;
@@ -113,9 +113,10 @@ public final class TotalsReconciler {
           isHeldBack
               ? comparePastRareQuery(pair, settledAt, ahead)
               : compare(pair, settledAt, endsWhereSettled && settled.is("is_behind"));
-      if (followError != null && balance.result() == Result.BALANCED) {
+      if (followError != null && balance.result() != Result.DIFFERENT) {
         throw new IllegalStateException(
-            "The amounts are equal, but the events could not be followed: " + followError);
+            "No amounts were found to differ, but the events could not be followed: "
+                + followError);
       } else if (lacksEvents && balance.result() == Result.BALANCED) {
         String reason =
             "The amounts are equal, but events are lost or were never emitted. Repair them first.";
