@@ -104,7 +104,7 @@ class TopicsTest {
         .contains(
             "invoices.test.yaml:18: customer_balance {customer_id: C1}: balance is 119 instead of 0,"
                 + " entries is 1 instead of 2",
-            "invoices.test.yaml:11: different events have the event_key INV-1, so only the first was emitted. Add what tells them apart to the key: a version for a row that changes, or the id of a joined row. Compute a sum from all of its rows, not only those after @since. Each version is booked and charged in addition, so emit only the difference (docs/query.md#corrected-rows)");
+            "invoices.test.yaml:11: different events have the event_key INV-1, so only the first was emitted. Add what tells them apart to the key: a version for a row that changes, or the id of a joined row. Compute a sum from all of its rows, not only those after @since. Each version is booked and charged in addition, so emit only the difference (docs/query-recipes.md#corrected-rows)");
   }
 
   @Test

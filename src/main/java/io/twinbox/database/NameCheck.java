@@ -106,7 +106,7 @@ public class NameCheck {
               return name.setting.equals(QUERY)
                   ? new Finding(
                       NEW_TOPIC.formatted(name.value, row.getString(4)),
-                      "Set the name back, or start produce and follow the steps in its error (docs/add-a-topic.md#change-a-name).")
+                      "Set the name back, or start produce and follow the steps in its error (docs/change-a-running-system.md#change-a-name).")
                   : changed(jdbc, name, row.getString(4));
             })
         .list();
@@ -140,7 +140,7 @@ public class NameCheck {
     return new Finding(
         NEW_TOPIC.formatted(name.value, known),
         """
-        Choose the case that applies (docs/add-a-topic.md#change-a-name):
+        Choose the case that applies (docs/change-a-running-system.md#change-a-name):
         - It is a second topic, with consumers of its own that should get the old rows too: leave twinbox.produce.from as it is, and run the command below.%s
         - It was renamed: set the name back. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead.
         - It was renamed, and must keep the new name, or its query has moved here from that topic: %s. Wait until the old name has no scheduled or unpublished events. Then run the command below.
@@ -160,7 +160,7 @@ public class NameCheck {
     return new Finding(
         "%s is %s, but %s has used %s so far. Known events would look new, and be applied again"
             .formatted(name.setting, name.value, name.usedBy, known),
-        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/add-a-topic.md#change-a-name). Then %s allows the new value."
+        "Set it back, or give a copied folder names of its own. To publish to another Pub/Sub topic, set twinbox.dispatch.topic instead. %s (docs/change-a-running-system.md#change-a-name). Then %s allows the new value."
             .formatted(condition, accept(name)));
   }
 

@@ -56,7 +56,7 @@ public record DatabaseFailure(String cause, String advice) {
     TOO_MANY(
         "53300",
         "Raise the limit in PostgreSQL, or lower SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE or the"
-            + " number of pods."),
+            + " number of processes. Under serve, lower --connections."),
     ARGUMENTS(
         "42883 .*\\Woutbox_schedule\\(",
         "Check the names and types of the arguments (docs/schedule.md), and that the database is migrated. If due_at is in Unix seconds, write to_timestamp(seconds)."),

@@ -82,7 +82,7 @@ public final class ProjectService implements AutoCloseable {
                 settings.of(folder).getRequiredProperty(Connections.POOL_SIZE, Integer.class));
     Map<String, HealthIndicator> health =
         Map.of("folders", twinboxes::readiness, "overview", attention);
-    log.info("Loading the project. The first start of a new version also migrates the database.");
+
     pools.forEach(
         (folder, pool) -> {
           Map<String, String> overrides = overrides(folder, settings.of(folder), pool);

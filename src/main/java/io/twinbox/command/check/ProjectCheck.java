@@ -98,7 +98,7 @@ public final class ProjectCheck {
               dir,
               Schedule.SETTING,
               "This query runs in the first hours of a month. Rows that are not ready by then wait for the next run, possibly without an alarm",
-              "Run it on the second day, or every day (docs/query.md#closed-periods)."));
+              "Run it on the second day, or every day (docs/query-recipes.md#closed-periods)."));
     }
     String topic = setting(dir, "topic.name");
     List<Path> ofTopic =

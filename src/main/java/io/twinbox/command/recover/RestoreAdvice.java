@@ -94,7 +94,7 @@ final class RestoreAdvice {
         "List what is still in doubt, and follow the advice until the list stays empty. Once a call is settled, its handler may emit follow-up events, which are in doubt too. Do the same in the databases of other consumers:%n  %s doubts"
             .formatted(PROGRAM));
     steps.add(
-        "Check each consumer, in its maintain pod or its folder:%n  %s reconcile --from=%s --final"
+        "Check each consumer, in its folder or, in Kubernetes, its maintain pod:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
   }
 

@@ -29,7 +29,7 @@ final class KeyFaults {
       TWO_PAYLOADS
           + "Add what tells them apart to the key: a version for a row that changes, or the id of a"
           + " joined row. Compute a sum from all of its rows, not only those after @since. Each version"
-          + " is booked and charged in addition, so emit only the difference (docs/query.md#corrected-rows)";
+          + " is booked and charged in addition, so emit only the difference (docs/query-recipes.md#corrected-rows)";
   static final String TEST_KEY_CLASH = TWO_PAYLOADS + "Give each event its own key";
   static final String HANDLER_KEY_CLASH =
       "the handler emits different events with the event_key %s, so only the first was emitted. Add"
