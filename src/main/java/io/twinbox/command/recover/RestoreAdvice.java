@@ -27,7 +27,7 @@ final class RestoreAdvice {
     steps.add(
         "If this database has an outbox, have your services emit again every event that they have emitted or scheduled since the backup. Do that before you end the hold. Otherwise the events will look new, and their calls will be made again. The counts above include only events that are already back in the outbox.");
     steps.add(
-        "Repeat the discards, erasures and pauses that were made after the backup. To list them, run this in the old database:%n  SELECT at, action, name, coalesce(keys, ids) FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
+        "Repeat the backfills, discards, erasures and pauses that were made after the backup. To list them, run this in the old database:%n  SELECT at, action, name, coalesce(keys, ids), reason FROM twinbox_audit WHERE at > '%s' ORDER BY id;"
             .formatted(backup.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
         "If you use outbox_cancel, repeat the cancellations with outbox-discard (docs/restore.md#cancelled-events). To list them, run this in the old database:%n  SELECT topic_name, id, event_key FROM pubsub_outbox WHERE is_cancelled AND created_at > '%s' ORDER BY seq;"
@@ -96,6 +96,8 @@ final class RestoreAdvice {
     steps.add(
         "Check each consumer, in its folder or, in Kubernetes, its maintain pod:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
+    steps.add(
+        "If a topic reads from BigQuery, also reconcile the whole topic without --from. That finds older rows that were emitted after the backup. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
   }
 
   void print(PrintWriter out) {
