@@ -28,7 +28,9 @@ public final class TwinboxDev implements LocalBackends {
   private Map<String, Object> bigQuery;
 
   public static void main(String[] arguments) {
-    if (arguments.length == 0 && System.getenv("TWINBOX_ROUTES") == null) {
+    if (arguments.length == 0
+        && System.getenv("TWINBOX_ROUTES") == null
+        && !"only".equals(System.getenv("TWINBOX_MIGRATIONS"))) {
       main(new String[] {"--help"});
     } else if (Commands.isFor(arguments)) {
       if (Shell.LAUNCHER == null && arguments[0].matches("check|test")) {
