@@ -168,7 +168,8 @@ class RouteCopyTest {
         "${header.region}",
         "${headers[Region]}",
         "header: {expression: region}",
-        "sql:CALL book(:#region)"
+        "sql:CALL book(:#region)",
+        "resource:file:{{twinbox.topic-dir}}/request.json"
       })
   void aHandlerCannotReadAnAddedAttribute(String use) throws IOException {
     Path topic = dir.getParent();
@@ -178,6 +179,7 @@ class RouteCopyTest {
             "publish-send",
             "setHeader: {name: region, constant: eu}",
             EditableRoute.PUBLISH.newCopy()));
+    Files.writeString(dir.resolve("request.json"), "${header.region}");
     Files.writeString(dir.resolve("handle.camel.yaml"), "${body[region]} ${header.region_id}");
     assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
 
@@ -186,7 +188,7 @@ class RouteCopyTest {
     assertThat(ProjectCheck.check(List.of(topic)))
         .singleElement()
         .asString()
-        .contains("handle.camel.yaml reads this attribute");
+        .contains("reads this attribute");
   }
 
   @Test

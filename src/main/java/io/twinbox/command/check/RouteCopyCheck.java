@@ -5,6 +5,7 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
+import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.EditableRoute;
 import io.twinbox.handler.RouteCopy;
@@ -18,11 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.SetHeaderDefinition;
 
 /** Checks the copies of built-in routes against the project's other folders. */
 public final class RouteCopyCheck {
+
+  private static final Pattern OWN_FILE =
+      Pattern.compile("(?<!load\\(file:)\\{\\{twinbox.topic-dir}}/([\\w./-]+\\.\\w+)");
 
   private RouteCopyCheck() {}
 
@@ -89,8 +94,20 @@ public final class RouteCopyCheck {
                 + "(?![\\w-])");
     return Folders.list(dir, "*.{camel.yaml,sql}").stream()
         .filter(file -> Folders.hasHandler(dir) && !file.equals(EditableRoute.CONSUME.fileIn(dir)))
-        .filter(file -> use.matcher(TopicFile.read(file)).find())
+        .flatMap(RouteCopyCheck::withTemplates)
+        .distinct()
+        .filter(file -> use.matcher(TopicFile.beginning(file)).find())
         .toList();
+  }
+
+  /** Returns a route's file, and the templates and statements that it names. */
+  private static Stream<Path> withTemplates(Path route) {
+    Stream<Path> named =
+        OWN_FILE
+            .matcher(TopicFile.beginning(route))
+            .results()
+            .map(name -> route.resolveSibling(name.group(1)));
+    return Stream.concat(Stream.of(route), named.filter(Snapshot::exists));
   }
 
   private static List<Folder> ofSameTopic(Path dir) {
