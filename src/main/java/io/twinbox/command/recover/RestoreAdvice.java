@@ -97,7 +97,7 @@ final class RestoreAdvice {
         "Check each consumer, in its folder or, in Kubernetes, its maintain pod:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
-        "If a topic reads from BigQuery, also reconcile the whole topic without --from. That finds older rows that were emitted after the backup. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
+        "If a topic reads from BigQuery, also reconcile the whole topic, to find older rows that were emitted after the backup. Leave out --from or, if there was a backfill, use the start of its range. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
   }
 
   void print(PrintWriter out) {
