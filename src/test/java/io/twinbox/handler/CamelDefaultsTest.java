@@ -133,8 +133,9 @@ class CamelDefaultsTest {
     assertThat(exchange.getException()).hasRootCauseInstanceOf(NoClassDefFoundError.class);
   }
 
-  public static final class Broken {
-    public void post() {
+  public static final class Broken implements Runnable {
+    @Override
+    public void run() {
       throw new NoClassDefFoundError("a missing jar");
     }
   }
