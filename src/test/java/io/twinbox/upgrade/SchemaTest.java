@@ -87,7 +87,12 @@ class SchemaTest extends TwinboxTest {
             entry("V52__schedules.sql", 107161076),
             entry("V53__event_keys.sql", 2003577939),
             entry("V54__cancel_and_search.sql", 1520470908),
-            entry("V55__readable_functions.sql", 1171323234));
+            entry("V55__readable_functions.sql", 1171323234),
+            entry("V56__sets_of_settings_and_advice.sql", -1984012018),
+            entry("V57__faults_and_retirement.sql", 1602718826),
+            entry("V58__requests.sql", 1375598981),
+            entry("V59__refusals.sql", 692321609),
+            entry("V60__empty_totals_by_hand.sql", -2027013449));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
