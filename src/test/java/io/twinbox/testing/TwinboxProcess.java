@@ -78,11 +78,6 @@ public final class TwinboxProcess implements AutoCloseable {
     return launch;
   }
 
-  /** The same for benchmarks: with the JVM's defaults, except for the heap. */
-  public static Launch atFullSpeed(String name) {
-    return classes(name, "-Xmx512m");
-  }
-
   private static Launch classes(String name, String... jvmOptions) {
     String dependencies;
     try {
