@@ -105,6 +105,8 @@ class HawtioInBrowserTest extends DeployedTest {
     browser.findElement(By.name("username")).sendKeys(USER);
     browser.findElement(By.name("password")).sendKeys(password);
     browser.findElement(By.cssSelector("button[type=submit]")).click();
+    // Opening another page before the response has arrived would cancel the login.
+    eventually().until(() -> !browser.getCurrentUrl().endsWith("/login"));
   }
 
   /** Fills in an operation's form and executes it. */
