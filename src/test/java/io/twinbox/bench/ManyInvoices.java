@@ -29,7 +29,7 @@ import org.springframework.web.util.UriComponentsBuilder;
  * A BigQuery stand-in that returns any number of invoice rows with little CPU. It gets one row from
  * the local BigQuery, and repeats the row with different invoice numbers.
  */
-final class ManyInvoices implements AutoCloseable {
+public final class ManyInvoices implements AutoCloseable {
 
   /** The size at which BigQuery ends a page of results. */
   private static final int PAGE_BYTES = 10_000_000;
@@ -46,7 +46,7 @@ final class ManyInvoices implements AutoCloseable {
   private volatile Instant firstRequest;
 
   /** Starts the server. The first {@code smallRows} rows have about 400 bytes, the rest 1 MB. */
-  ManyInvoices(int rows, int smallRows, Duration perPage) throws IOException {
+  public ManyInvoices(int rows, int smallRows, Duration perPage) throws IOException {
     this.rows = rows;
     this.smallRows = smallRows;
     this.perPage = perPage;
@@ -56,7 +56,7 @@ final class ManyInvoices implements AutoCloseable {
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 

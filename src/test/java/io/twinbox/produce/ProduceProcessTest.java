@@ -2,6 +2,7 @@ package io.twinbox.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.bench.ManyInvoices;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.testing.Patience;
@@ -58,6 +59,10 @@ class ProduceProcessTest {
   }
 
   private TwinboxProcess start(TwinboxProcess.Launch process) {
+    return start(process, bigQuery.url());
+  }
+
+  private TwinboxProcess start(TwinboxProcess.Launch process, String bigQueryUrl) {
     return process
         .with(
             "TWINBOX_ROUTES",
@@ -71,7 +76,7 @@ class ProduceProcessTest {
             "GOOGLE_CLOUD_PROJECT",
             "local",
             "BIGQUERY_EMULATOR_HOST",
-            bigQuery.url(),
+            bigQueryUrl,
             "SPRING_DATASOURCE_URL",
             database,
             "SPRING_DATASOURCE_USERNAME",
@@ -159,12 +164,12 @@ class ProduceProcessTest {
 
   @Test
   @Tag("long")
-  void twoMillionRowsFitIntoASmallHeap() {
-    String payload = "x".repeat(1_000);
-    for (int from = 0; from < 2_000_000; from += 5_000) {
-      addRows(from, from + 5_000, payload);
-    }
-    try (TwinboxProcess process = produce()) {
+  void twoMillionRowsFitIntoASmallHeap() throws Exception {
+    Files.writeString(
+        topicDir.resolve("query.sql"), Files.readString(Path.of("topics/invoices/query.sql")));
+    // The local BigQuery keeps its rows in memory, so this many would fill the test's own heap.
+    try (ManyInvoices invoices = new ManyInvoices(2_000_000, 2_000_000, Duration.ZERO);
+        TwinboxProcess process = start(TwinboxProcess.classes("produce"), invoices.url())) {
       assertThat(process.exitCode(PATIENCE)).as(process.output()).isZero();
     }
     assertThat(count("pubsub_outbox")).isEqualTo(2_000_000);
