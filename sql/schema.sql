@@ -558,6 +558,9 @@ CREATE TABLE twinbox_tick (
   -- The tick after the last attempt, at which attempts are counted from 1 again.
   next_tick timestamptz,
   leased_until timestamptz,
+  -- Whether a maintain process has reported this query. It does so every minute, whereas a single run reports only while it
+  -- lasts.
+  is_watched boolean NOT NULL DEFAULT false,
   CONSTRAINT twinbox_tick_pkey PRIMARY KEY (job, name, source, schedule)
 );
 
@@ -895,11 +898,11 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       WHERE consumer <> ''
       UNION ALL
       SELECT 'produce', topic || '/' || source, greatest(max(seen_at), (SELECT max(started_at) FROM produce_run WHERE (topic_name, source) = (topic, known.source))),
-             -- The maintain process that expects a query's nightly reconcile also reports its schedule every minute.
+             -- Only a maintain process reports a query every minute. One of 0.9.0 does not set is_watched, but may expect the query's nightly reconcile.
              (max(seen_at) < now() - interval '5 minutes') IS TRUE
-               AND EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL), false
-      FROM (SELECT name, source, seen_at FROM twinbox_tick WHERE job = 'produce'
-            UNION ALL SELECT topic_name, source, NULL FROM produce_watermark) AS known (topic, source, seen_at)
+               AND (bool_or(is_watched) OR EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL)), false
+      FROM (SELECT name, source, seen_at, is_watched FROM twinbox_tick WHERE job = 'produce'
+            UNION ALL SELECT topic_name, source, NULL, false FROM produce_watermark) AS known (topic, source, seen_at, is_watched)
       GROUP BY topic, source) AS known (part, name, seen_at, is_silent, is_maintained)
 LEFT JOIN twinbox_retirement USING (part, name)
 CROSS JOIN coalesce(retired_at >= coalesce(seen_at, retired_at) AND NOT is_maintained, false) AS is_retired;

@@ -90,6 +90,11 @@ public final class Ticks {
     return due.isAfter(row.now) ? null : row.now;
   }
 
+  /** Records that this process will keep reporting, so that silence raises an alarm. */
+  public void watch() {
+    statement("watch").update();
+  }
+
   /**
    * Runs the job if it is due. If the job throws, that counts as a failed attempt. If it returns
    * false, it stays due, and no attempt is counted.

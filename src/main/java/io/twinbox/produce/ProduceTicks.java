@@ -3,6 +3,7 @@ package io.twinbox.produce;
 import io.twinbox.config.ConditionalOnRouteSet;
 import io.twinbox.config.Schedule;
 import io.twinbox.config.TopicSettings;
+import io.twinbox.config.TwinboxProperties;
 import io.twinbox.database.Pause;
 import io.twinbox.database.Ticks;
 import io.twinbox.errors.Causes;
@@ -27,12 +28,14 @@ public class ProduceTicks {
 
   private final Ticks ticks;
   private final boolean hasQuery;
+  private final boolean runsMaintain;
 
-  ProduceTicks(DataSource database, Environment settings) {
+  ProduceTicks(DataSource database, Environment settings, TwinboxProperties properties) {
     String topic = settings.getRequiredProperty("topic.name");
     String source = settings.getRequiredProperty("twinbox.source");
     this.ticks = new Ticks(database, "produce", topic, source, Schedule.of(settings));
     this.hasQuery = !source.isEmpty() && Folders.hasQuery(TopicSettings.folder(settings));
+    this.runsMaintain = properties.routes().contains("maintain");
   }
 
   /**
@@ -44,6 +47,9 @@ public class ProduceTicks {
     try {
       if (hasQuery) {
         ticks.report();
+        if (runsMaintain) {
+          ticks.watch();
+        }
       }
     } catch (DataAccessException e) {
       log.warn("The schedule cannot be recorded: {}", Causes.describe(e));

@@ -88,6 +88,30 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
+  void aQueryThatIsRemovedFromAFolderWithAHandlerIsNotRunningUntilItIsRetired() throws Exception {
+    String onDemand = "twinbox.produce.schedule=on-demand";
+    String passTime =
+        """
+        UPDATE twinbox_tick SET seen_at = now() - interval '1 h';
+        UPDATE produce_run SET started_at = now() - interval '1 h'
+        """;
+    topicFile("query.sql", QUERY);
+    assertThat(produce(onDemand)).isZero();
+    jdbc.execute(passTime);
+    assertThat(count("twinbox_part WHERE is_missing")).as("never deployed").isZero();
+
+    ConfigurableApplicationContext maintain = start("maintain", onDemand);
+    eventually().until(() -> count("twinbox_tick WHERE is_watched") == 1);
+    stop(maintain);
+    jdbc.execute(passTime);
+    assertThat(rows("overview", "step", "state", "health"))
+        .contains("BigQuery not running delayed");
+
+    repair("retire --name=orders/orders-source");
+    assertThat(rows("overview", "step")).doesNotContain("BigQuery");
+  }
+
+  @Test
   void theNightlyReconcileRunsOnceAndIsRetriedAfterADatabaseOutage() {
     row("C-1", "EUR", "1", "1", daysAgo(3));
     runConsumerSince(daysAgo(10));
