@@ -1,6 +1,9 @@
 package io.twinbox.handler;
 
+import io.twinbox.errors.StartupException;
 import io.twinbox.errors.UriPath;
+import io.twinbox.files.TopicFile;
+import io.twinbox.handler.camel.RouteSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -9,15 +12,25 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Finds the files that any step or option of a route refers to. */
-final class MentionedFiles {
+public final class MentionedFiles {
 
   private static final Pattern PATH =
       Pattern.compile(
           "(?:file:(?://)?|(?=\\{\\{twinbox\\.topic-dir}}))((?:\\{\\{[^}]*}}|[^?&\\n\\]}])++)");
 
   private MentionedFiles() {}
+
+  /** Reads a route file without loading its routes or beans. An invalid one refers to nothing. */
+  public static List<Path> inFile(Path file, CamelContext camel) {
+    try {
+      return in(new RouteSource("file", file.toString(), TopicFile.read(file)).yaml(), camel);
+    } catch (StartupException | YamlEngineException e) {
+      return List.of();
+    }
+  }
 
   static List<Path> in(Object routes, CamelContext camel) {
     return values(routes)

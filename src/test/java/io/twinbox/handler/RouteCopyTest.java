@@ -169,7 +169,9 @@ class RouteCopyTest {
         "${headers[Region]}",
         "header: {expression: region}",
         "sql:CALL book(:#region)",
-        "resource:file:{{twinbox.topic-dir}}/request.json"
+        "- simple: resource:file:{{twinbox.topic-dir}}/request.json",
+        "- simple: resource:file:{{twinbox.topic-dir}}/{{format:request}}.json",
+        "- to: 'sql:file:{{twinbox.topic-dir}}/../shared statement?noop=true'"
       })
   void aHandlerCannotReadAnAddedAttribute(String use) throws IOException {
     Path topic = dir.getParent();
@@ -180,6 +182,7 @@ class RouteCopyTest {
             "setHeader: {name: region, constant: eu}",
             EditableRoute.PUBLISH.newCopy()));
     Files.writeString(dir.resolve("request.json"), "${header.region}");
+    Files.writeString(topic.resolve("shared statement"), "CALL book(:#region)");
     Files.writeString(dir.resolve("handle.camel.yaml"), "${body[region]} ${header.region_id}");
     assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
 

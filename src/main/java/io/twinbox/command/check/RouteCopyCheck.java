@@ -5,9 +5,9 @@ import io.twinbox.config.TopicSettings;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
-import io.twinbox.files.Snapshot;
 import io.twinbox.files.TopicFile;
 import io.twinbox.handler.EditableRoute;
+import io.twinbox.handler.MentionedFiles;
 import io.twinbox.handler.RouteCopy;
 import io.twinbox.handler.TopicCamel;
 import io.twinbox.handler.TopicCheck;
@@ -26,8 +26,8 @@ import org.apache.camel.model.SetHeaderDefinition;
 /** Checks the copies of built-in routes against the project's other folders. */
 public final class RouteCopyCheck {
 
-  private static final Pattern OWN_FILE =
-      Pattern.compile("(?<!load\\(file:)\\{\\{twinbox.topic-dir}}/([\\w./-]+\\.\\w+)");
+  private static final String SET_FOR_EACH_EVENT =
+      "Remove this step, and set the attribute for each event, in query.sql or with outbox_put.";
 
   private RouteCopyCheck() {}
 
@@ -56,11 +56,9 @@ public final class RouteCopyCheck {
   }
 
   private static List<Finding> attributesInUse(Path dir) {
-    CamelContext camel =
-        TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
     List<Finding> findings = new ArrayList<>();
     for (SetHeaderDefinition header :
-        new RouteCopy(camel, EditableRoute.PUBLISH, dir).attributes()) {
+        new RouteCopy(camelOf(dir), EditableRoute.PUBLISH, dir).attributes()) {
       for (Folder other : ofSameTopic(dir)) {
         if (KeyProperties.of(TopicSettings.read(other.dir(), Map.of()))
             .parts()
@@ -70,7 +68,7 @@ public final class RouteCopyCheck {
                   header,
                   "%s has this attribute in its message key, so it could skip or repeat events"
                       .formatted(Folders.name(other.dir())),
-                  "Set the attribute for each event, in query.sql or with outbox_put."));
+                  SET_FOR_EACH_EVENT));
         }
         for (Path file : readers(header.getName(), other.dir())) {
           findings.add(
@@ -78,7 +76,8 @@ public final class RouteCopyCheck {
                   header,
                   "%s reads this attribute, but would miss it after a restore, because it is not in the outbox"
                       .formatted(file),
-                  "Set the attribute for each event, in query.sql or with outbox_put. If that file means something else, rename the attribute."));
+                  SET_FOR_EACH_EVENT
+                      + " If that file means something else, rename the attribute."));
         }
       }
     }
@@ -87,27 +86,31 @@ public final class RouteCopyCheck {
 
   /** Finds a consumer's files that read a header. The copy of consume may, as it only observes. */
   private static List<Path> readers(String header, Path dir) {
+    if (!Folders.hasHandler(dir)) {
+      return List.of();
+    }
     Pattern use =
         Pattern.compile(
             "(?i)(\\bheader(s|As)?[.:(\\[]\\W*(expression\\W+)?|:[#?](in:)?)"
                 + Pattern.quote(header)
                 + "(?![\\w-])");
-    return Folders.list(dir, "*.{camel.yaml,sql}").stream()
-        .filter(file -> Folders.hasHandler(dir) && !file.equals(EditableRoute.CONSUME.fileIn(dir)))
-        .flatMap(RouteCopyCheck::withTemplates)
+    CamelContext camel = camelOf(dir);
+    Stream<Path> routesAndTheirFiles =
+        Folders.list(dir, "*.camel.yaml").stream()
+            .filter(file -> !file.equals(EditableRoute.CONSUME.fileIn(dir)))
+            .flatMap(
+                file ->
+                    Stream.concat(Stream.of(file), MentionedFiles.inFile(file, camel).stream()));
+    // A message may choose a statement, so also read those that no route names.
+    return Stream.concat(routesAndTheirFiles, Folders.list(dir, "*.sql").stream())
+        .map(Folders::absolute)
         .distinct()
         .filter(file -> use.matcher(TopicFile.beginning(file)).find())
         .toList();
   }
 
-  /** Returns a route's file, and the templates and statements that it names. */
-  private static Stream<Path> withTemplates(Path route) {
-    Stream<Path> named =
-        OWN_FILE
-            .matcher(TopicFile.beginning(route))
-            .results()
-            .map(name -> route.resolveSibling(name.group(1)));
-    return Stream.concat(Stream.of(route), named.filter(Snapshot::exists));
+  private static CamelContext camelOf(Path dir) {
+    return TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
   }
 
   private static List<Folder> ofSameTopic(Path dir) {
