@@ -220,6 +220,26 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
+  void theRestoreCommandNamesABackfillThatWasUnderWayDuringTheBackup() {
+    jdbc.execute(
+        """
+        INSERT INTO produce_watermark (topic_name, source, backfill, beginning, watermark, until)
+        VALUES ('orders', 'running', 'b', '2024-06-01Z', '2024-06-04Z', '2024-06-13Z'),
+               ('orders', 'complete', 'b', '2024-06-01Z', '2024-06-13Z', '2024-06-13Z'),
+               ('orders', 'abandoned', 'b', '2024-06-01Z', '2024-06-04Z', '2024-06-13Z');
+        INSERT INTO produce_run (topic_name, source, backfill, watermark, since, until, max_bytes_billed, started_at)
+        SELECT topic_name, source, backfill, watermark, watermark, until, 1, now() - interval '1 day' * CASE source WHEN 'abandoned' THEN 30 ELSE 1 END
+        FROM produce_watermark
+        """);
+    String command =
+        "backfill --topic=orders --source=running --from=2024-06-01T00:00:00Z --until=2024-06-13T00:00:00Z";
+
+    assertThat(run("restore", "--reason=why")).isZero();
+    assertThat(out.toString()).contains(command).doesNotContain("=complete", "=abandoned");
+    assertThat(repair("restore")).contains(command);
+  }
+
+  @Test
   void anOperatorCannotDeclareARestoreLosslessIfAProcessHasDetectedLostData() {
     emit("waiting");
     repair("restore --nothing-lost");

@@ -3,6 +3,7 @@ package io.twinbox.command.recover;
 import io.twinbox.command.cli.Selection;
 import io.twinbox.command.cli.Shell;
 import java.io.PrintWriter;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -34,6 +35,23 @@ final class RestoreAdvice {
             // Start an hour before the backup, to include cancellations that had not committed yet
             // when it was taken. Repeating a cancellation does no harm.
             .formatted(backup.minus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  void finishBackfills(RestoredDatabase database) {
+    for (Map<String, Object> row :
+        database
+            .jdbc()
+            .queryForList(
+                LostEvents.statement("unfinished-backfills"),
+                Map.of("backup", database.backup().toString()))) {
+      steps.add(
+          "A backfill is unfinished in this database, so its remaining rows are missing. Unless you had stopped it for good before the backup, run it again, with its other options. If the hold has ended, first read docs/restore.md#you-find-more-lost-events-after-step-4:%n  %s backfill %s --from=%s --until=%s"
+              .formatted(
+                  PROGRAM,
+                  new Selection((String) row.get("topic_name"), null, (String) row.get("source")),
+                  ((Timestamp) row.get("beginning")).toInstant(),
+                  ((Timestamp) row.get("until")).toInstant()));
+    }
   }
 
   void commit(String options) {
@@ -97,7 +115,7 @@ final class RestoreAdvice {
         "Check each consumer, in its folder or, in Kubernetes, its maintain pod:%n  %s reconcile --from=%s --final"
             .formatted(PROGRAM, from.truncatedTo(ChronoUnit.SECONDS)));
     steps.add(
-        "If a topic reads from BigQuery, also reconcile the whole topic, to find older rows that were emitted after the backup. Leave out --from or, if there was a backfill, use the start of its range. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
+        "If a topic reads from BigQuery, also reconcile the whole topic, to find older rows that were emitted after the backup. Leave out --from or, if there was a backfill, use the start of its range. Rows of that range that are listed as \"before the start\" are missing too. Before you backfill any, read docs/restore.md#you-find-more-lost-events-after-step-4.");
   }
 
   void print(PrintWriter out) {

@@ -167,6 +167,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
       }
     }
+    held.forEach(advice::finishBackfills);
     if (commit.isConfirmed()) {
       both.forEach(database -> advice.settleCalls(database, true));
       advice.check(Collections.min(held.stream().map(RestoredDatabase::firstEvent).toList()));
