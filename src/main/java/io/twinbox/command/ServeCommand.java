@@ -108,7 +108,7 @@ final class ServeCommand implements Callable<Integer> {
    */
   private List<Finding> mistakes(List<ConfigurableEnvironment> folders) {
     List<Path> dirs = Folders.in(List.of(project));
-    List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs));
+    List<Finding> findings = new ArrayList<>(ProjectCheck.check(dirs, folders));
     findings.addAll(ProjectCheck.sharedNames(dirs));
     for (ConfigurableEnvironment settings : folders) {
       Path dir = TopicSettings.folder(settings);

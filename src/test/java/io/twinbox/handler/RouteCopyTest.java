@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.env.Environment;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which copies of built-in routes are accepted. */
@@ -170,7 +171,7 @@ class RouteCopyTest {
         "header: {expression: region}",
         "sql:CALL book(:#region)",
         "- simple: resource:file:{{twinbox.topic-dir}}/request.json",
-        "- simple: resource:file:{{twinbox.topic-dir}}/{{format:request}}.json",
+        "- simple: resource:file:{{twinbox.topic-dir}}/{{format}}.json",
         "- to: 'sql:file:{{twinbox.topic-dir}}/../shared statement?noop=true'"
       })
   void aHandlerCannotReadAnAddedAttribute(String use) throws IOException {
@@ -182,13 +183,15 @@ class RouteCopyTest {
             "setHeader: {name: region, constant: eu}",
             EditableRoute.PUBLISH.newCopy()));
     Files.writeString(dir.resolve("request.json"), "${header.region}");
+    Files.createDirectory(dir.resolve("old.sql"));
     Files.writeString(topic.resolve("shared statement"), "CALL book(:#region)");
     Files.writeString(dir.resolve("handle.camel.yaml"), "${body[region]} ${header.region_id}");
     assertThat(ProjectCheck.check(List.of(topic))).isEmpty();
 
     Files.writeString(dir.resolve("handle.camel.yaml"), use);
 
-    assertThat(ProjectCheck.check(List.of(topic)))
+    Environment served = TopicSettings.read(dir, Map.of("format", "request"));
+    assertThat(ProjectCheck.check(List.of(topic), List.of(served)))
         .singleElement()
         .asString()
         .contains("reads this attribute");

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.core.env.Environment;
 
 /** Finds settings that conflict with those of another folder in the project. */
 public final class ProjectCheck {
@@ -30,10 +31,15 @@ public final class ProjectCheck {
   private ProjectCheck() {}
 
   public static List<Finding> check(List<Path> folders) {
+    return check(folders, List.of());
+  }
+
+  /** Checks folders that {@code serve} runs. Their settings include its prefixed variables. */
+  public static List<Finding> check(List<Path> folders, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     Map<List<String>, Path> subscribers = new HashMap<>();
     for (Path dir : folders) {
-      findings.addAll(RouteCopyCheck.check(dir));
+      findings.addAll(RouteCopyCheck.check(dir, served));
       String topic = setting(dir, "topic.name");
       String outer = setting(Folders.above(dir), "topic.name");
       if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {

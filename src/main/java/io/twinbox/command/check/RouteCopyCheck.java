@@ -13,6 +13,7 @@ import io.twinbox.handler.TopicCamel;
 import io.twinbox.handler.TopicCheck;
 import io.twinbox.serve.Folder;
 import io.twinbox.serve.RouteSets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.model.SetHeaderDefinition;
+import org.springframework.core.env.Environment;
 
 /** Checks the copies of built-in routes against the project's other folders. */
 public final class RouteCopyCheck {
@@ -31,12 +33,12 @@ public final class RouteCopyCheck {
 
   private RouteCopyCheck() {}
 
-  static List<Finding> check(Path dir) {
+  static List<Finding> check(Path dir, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     EditableRoute.copiedInto(dir).forEach(route -> misplaced(route, dir).ifPresent(findings::add));
     if (EditableRoute.PUBLISH.hasCopyIn(dir)) {
       try {
-        findings.addAll(attributesInUse(dir));
+        findings.addAll(attributesInUse(dir, served));
       } catch (StartupException | IllegalArgumentException e) {
         // The checks of a single folder report a broken copy or setting.
       }
@@ -55,10 +57,10 @@ public final class RouteCopyCheck {
                 "The copy belongs in %s.".formatted(route.folderKind)));
   }
 
-  private static List<Finding> attributesInUse(Path dir) {
+  private static List<Finding> attributesInUse(Path dir, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     for (SetHeaderDefinition header :
-        new RouteCopy(camelOf(dir), EditableRoute.PUBLISH, dir).attributes()) {
+        new RouteCopy(camelOf(dir, served), EditableRoute.PUBLISH, dir).attributes()) {
       for (Folder other : ofSameTopic(dir)) {
         if (KeyProperties.of(TopicSettings.read(other.dir(), Map.of()))
             .parts()
@@ -70,7 +72,7 @@ public final class RouteCopyCheck {
                       .formatted(Folders.name(other.dir())),
                   SET_FOR_EACH_EVENT));
         }
-        for (Path file : readers(header.getName(), other.dir())) {
+        for (Path file : readers(header.getName(), other.dir(), camelOf(other.dir(), served))) {
           findings.add(
               Finding.at(
                   header,
@@ -85,7 +87,7 @@ public final class RouteCopyCheck {
   }
 
   /** Finds a consumer's files that read a header. The copy of consume may, as it only observes. */
-  private static List<Path> readers(String header, Path dir) {
+  private static List<Path> readers(String header, Path dir, CamelContext camel) {
     if (!Folders.hasHandler(dir)) {
       return List.of();
     }
@@ -94,7 +96,6 @@ public final class RouteCopyCheck {
             "(?i)(\\bheader(s|As)?[.:(\\[]\\W*(expression\\W+)?|:[#?](in:)?)"
                 + Pattern.quote(header)
                 + "(?![\\w-])");
-    CamelContext camel = camelOf(dir);
     Stream<Path> routesAndTheirFiles =
         Folders.list(dir, "*.camel.yaml").stream()
             .filter(file -> !file.equals(EditableRoute.CONSUME.fileIn(dir)))
@@ -105,11 +106,16 @@ public final class RouteCopyCheck {
     return Stream.concat(routesAndTheirFiles, Folders.list(dir, "*.sql").stream())
         .map(Folders::absolute)
         .distinct()
-        .filter(file -> use.matcher(TopicFile.beginning(file)).find())
+        .filter(file -> Files.isRegularFile(file) && use.matcher(TopicFile.beginning(file)).find())
         .toList();
   }
 
-  private static CamelContext camelOf(Path dir) {
+  private static CamelContext camelOf(Path dir, List<? extends Environment> served) {
+    for (Environment settings : served) {
+      if (Folders.real(TopicSettings.folder(settings)).equals(Folders.real(dir))) {
+        return TopicCamel.create(settings, TopicCheck.NO_DATABASE);
+      }
+    }
     return TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
   }
 
