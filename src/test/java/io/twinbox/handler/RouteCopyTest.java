@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.springframework.core.env.Environment;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which copies of built-in routes are accepted. */
+@Tag("slow")
 class RouteCopyTest {
 
   @TempDir Path project;

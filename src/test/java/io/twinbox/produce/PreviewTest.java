@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command preview as the role twinbox_reconcile, and the limit max-events. */
+@Tag("slow")
 class PreviewTest extends ProduceFixture {
 
   private static final String AT = "2026-03-01T10:00:00Z";
@@ -79,7 +80,6 @@ class PreviewTest extends ProduceFixture {
   }
 
   @Test
-  @Tag("slow")
   void previewPredictsTheCountsAndSumsOfTheNextRunOnRandomTables() throws IOException {
     Random random = new Random(1);
     query(QUERY.formatted(table) + " ORDER BY updated_at, payload");
@@ -126,7 +126,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void sumsAreExactAndTheCsvEscapesTextThatLooksLikeAFormulaOrANumber(@TempDir Path folder) {
     json(
         event(
@@ -160,7 +159,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void previewsThatExhaustTheDailyBigQueryBudgetDoNotBlockRealRuns() throws IOException {
     rows(180);
     row("key-0", "0", "2026-03-01T10:01:00Z");
@@ -207,7 +205,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void onlyNewEventsCountTowardsMaxEvents() {
     rows(5);
     run();
@@ -223,7 +220,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void maxEventsLimitsAWholeBackfillEvenAcrossRestarts() {
     set("twinbox.edition", "0.9");
     set("twinbox.produce.max-events", 5);
@@ -256,7 +252,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void maxEventsDoesNotLimitABackfillUnlessTheProjectOptsIn() {
     set("twinbox.produce.max-events", 1);
     set("twinbox.produce.until", "2026-04-01T00:00:00Z");
@@ -270,7 +265,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void previewRejectsARenamedTopicOrSourceAndDoesNotRecordTheNewName() {
     rows(3);
     run();
@@ -289,7 +283,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void numbersAreFormattedTheSameInEveryLocale() {
     set("twinbox.produce.max-events", 1);
     rows(1_234);
@@ -305,7 +298,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void aFailedPreviewNeitherCreatesNorOverwritesTheCsvFile(@TempDir Path folder)
       throws IOException {
     Path csv = Files.writeString(folder.resolve("old.csv"), "earlier");
@@ -319,7 +311,6 @@ ORDER BY currency
   }
 
   @Test
-  @Tag("slow")
   void aUserWhoMayNotCreateTemporaryTablesIsToldWhichGrantIsMissing() {
     rows(1);
     String database = jdbc.queryForObject("SELECT quote_ident(current_database())", String.class);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs every query of docs/query.md and docs/query-recipes.md. */
+@Tag("slow")
 class QueryDocumentationTest extends ProduceFixture {
 
   private static final Path USAGE =
@@ -55,7 +56,6 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @Test
-  @Tag("slow")
   void aSumHasAllItsRowsAlthoughTheyArriveHoursApart() throws IOException {
     recipe("HAVING");
     load("U-1", "C-1", "2026-01-05", 10, "2026-01-05T08");
@@ -68,7 +68,6 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @Test
-  @Tag("slow")
   void onlyClosedMonthsAreSentAndALateRowIsAnEventOfItsOwn() throws IOException {
     recipe("LAST_DAY");
     load("U-1", "C-1", "2026-01-05", 5, "2026-01-05T08");
@@ -81,7 +80,6 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @Test
-  @Tag("slow")
   void aCorrectionSendsTheDifference() throws IOException {
     recipe("LAG");
     load("U-1", "C-1", "2026-01-05", 30, "2026-01-05T08");
@@ -95,7 +93,6 @@ class QueryDocumentationTest extends ProduceFixture {
   }
 
   @Test
-  @Tag("slow")
   void aSnapshotSendsAPlanThatReturns() throws IOException {
     recipe("plan_history");
     bigQuery.createTable(
