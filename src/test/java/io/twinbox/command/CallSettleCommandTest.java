@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * external service to find out which calls were already made. Each test starts with one message,
  * with the key "first", that was applied a day before the backup.
  */
+@Tag("slow")
 class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @Test
@@ -167,7 +168,6 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void theCallSettleCommandIgnoresACsvRowThatMayDescribeAnotherConsumersCall(
       boolean isInThisDatabase) throws IOException {
     Object[] keys = {emit("placed"), emit("refunded"), emit("by hand")};
@@ -191,7 +191,6 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aDryRunWarnsIfTheProvidersExportSeemsToLackItsNewestRows() throws IOException {
     String settled = emit("on the first page");
     emit("on the second page");
@@ -211,7 +210,6 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theCallSettleCommandAcceptsCsvRowsForEventsThatAreUnpublishedAfterARestore()
       throws IOException {
     String schedule =
@@ -230,7 +228,6 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  @Tag("slow")
   void importingACorrectedExportReplacesAWrongProviderResponseFromAnEarlierImport()
       throws IOException {
     String key = emit("a");
@@ -247,7 +244,6 @@ class CallSettleCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theCallSettleCommandRequiresConfirmationIfTheProviderSettingsHaveChanged()
       throws IOException {
     emit("a");

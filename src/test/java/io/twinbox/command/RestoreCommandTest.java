@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class RestoreCommandTest extends HeldDatabaseTestBase {
 
   @Test
@@ -344,7 +345,6 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theRestoreCommandSearchesTheSubscriptionsWholeRetentionPeriodForLostEvents() {
     createTopicAndSubscription();
     jdbc.update("UPDATE transactional_inbox_consumer SET subscription = ?", SUBSCRIPTION_PATH);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SelectionTest extends CommandTestBase {
   private static final String WHO =
       "-- Shows the selection.\nSELECT concat_ws('|', CAST(:topic AS text), CAST(:consumer AS text), CAST(:key_parts AS text)) AS who";
@@ -213,7 +214,6 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theSourceOptionSelectsOneOfATopicsQueries() throws IOException {
     for (String name : List.of("fees", "fees-eu")) {
       Path dir = folder("project/topics/" + name, "topic.name=fees\ntwinbox.source=from-" + name);
@@ -245,7 +245,6 @@ class SelectionTest extends CommandTestBase {
   }
 
   @Test
-  @Tag("slow")
   void anArgumentThatJavaCouldNotDecodeIsRefused() {
     assertThat(refusal("search --for=M\uFFFD\uFFFDller/2")).contains("LC_ALL=C.UTF-8");
     assertThat(refusal("preview --csv=M\uFFFD\uFFFDller.csv")).contains("LC_ALL=C.UTF-8");

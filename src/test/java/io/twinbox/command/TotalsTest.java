@@ -11,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TotalsTest extends TotalsTestBase {
 
   private static final String FROM = "--from=2026-01-01";
@@ -159,7 +160,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theReconcileCommandNamesTheFileOfAnInvalidTotalsQuery() throws Exception {
     row("secret", "EUR", "1", "1", JANUARY);
     jdbc.execute(
@@ -197,7 +197,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theBigQueryCostLimitsApplyToTotalsQueries() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     topicFile("topic.properties", PROPERTIES + "twinbox.produce.max-bytes-billed=1");
@@ -211,7 +210,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theRecordedBigQueryCostIncludesCancelledQueriesAndTheTopicsOwnQuery() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     String billed = "SELECT bytes_billed FROM reconcile_result ORDER BY id DESC LIMIT 1";
@@ -226,7 +224,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void aNightlyRunThatCannotReadTheEventStatesFailsAndRaisesAnAlert() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     put("queued");
@@ -242,7 +239,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void theReconcileCommandPrintsEventStatesAsJsonWhenRunWithoutAFolderArgument() throws Exception {
     row("a", "EUR", "100", "10", JANUARY);
     put("queued");
@@ -255,7 +251,6 @@ class TotalsTest extends TotalsTestBase {
   }
 
   @Test
-  @Tag("slow")
   void anErrorInOneFolderDoesNotStopReconcileForTheOtherFolders() throws Exception {
     row("a", "EUR", "1", "1", JANUARY);
     topicFile("query.sql", "SELECT nope WHERE @since < @until");
