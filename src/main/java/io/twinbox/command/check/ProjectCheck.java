@@ -34,7 +34,7 @@ public final class ProjectCheck {
     return check(folders, List.of());
   }
 
-  /** Checks folders that {@code serve} runs. Their settings include its prefixed variables. */
+  /** Checks folders that run as one service. Their settings include its prefixed variables. */
   public static List<Finding> check(List<Path> folders, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     Map<List<String>, Path> subscribers = new HashMap<>();
