@@ -260,12 +260,13 @@ class DispatchTest extends OutboxTestBase {
   void largeEventsAreNotAllClaimedAtOnce(String key) {
     String insert =
         "INSERT INTO pubsub_outbox (topic_name, payload, ordering_key) SELECT 'orders', payload, %s"
-            + " FROM convert_to(repeat('x', 3000000), 'UTF8') AS payload, generate_series(1, ?) AS i";
-    jdbc.update(insert.formatted(key), 1);
+            + " FROM convert_to(repeat('x', 3000000), 'UTF8') AS payload, generate_series(1, %d) AS i;";
+    jdbc.execute(insert.formatted(key, 1));
     awaitEmptyQueue();
 
     LocalPubSubFaults.Hold calls = pubSub.faults().holdPublishWhen(message -> true);
-    jdbc.update(insert.formatted(key), 5);
+    // All are due at once. Otherwise, a poll that begins during the insert claims only the first.
+    jdbc.execute(insert.formatted(key, 5) + "UPDATE pubsub_outbox_queue SET due_at = now()");
     eventually().until(() -> calls.calls() >= (key.equals("NULL") ? 2 : 4));
     assertThat(claimed()).isEqualTo(4);
 
