@@ -54,7 +54,7 @@ public final class LocalPostgres implements AutoCloseable {
   private static LocalPostgres start(int port, String durability) {
     EmbeddedPostgres.Builder builder =
         EmbeddedPostgres.builder()
-            .setPort(port)
+            .setPort(port == 0 ? FreePort.next() : port)
             .setServerConfig("synchronous_commit", durability)
             .setServerConfig("fsync", durability)
             .setServerConfig("full_page_writes", durability)

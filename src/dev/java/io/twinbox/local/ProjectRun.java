@@ -77,7 +77,11 @@ public final class ProjectRun implements AutoCloseable {
     this.out = out;
   }
 
+  /** Returns the preferred port, or 0 if there is no preference or the port is in use. */
   private static int portIfFree(int port) {
+    if (port == 0) {
+      return 0;
+    }
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.twinbox.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.local.FreePort;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import io.twinbox.testing.Patience;
@@ -35,7 +36,7 @@ class RecoveryTest extends TwinboxTest {
   private @TempDir Path folder;
   private EmbeddedPostgres server;
   private Path pidFile;
-  private int port;
+  private final int port = FreePort.next();
   private ConfigurableApplicationContext pod;
 
   @BeforeEach
@@ -169,7 +170,6 @@ class RecoveryTest extends TwinboxTest {
             .setRegisterShutdownHook(false)
             .setPGStartupWait(Patience.LIMIT)
             .start();
-    port = server.getPort();
     pidFile = folder.resolve(directory).resolve("postmaster.pid");
   }
 

@@ -11,6 +11,7 @@ import com.google.pubsub.v1.Subscription;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.twinbox.TwinboxApplication;
+import io.twinbox.local.FreePort;
 import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.pubsub.LocalPubSub;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -120,6 +121,7 @@ public abstract class TwinboxTest {
     try {
       EmbeddedPostgres server =
           EmbeddedPostgres.builder()
+              .setPort(FreePort.next())
               .setPgBinaryResolver((system, machine) -> archiveWithLinkTo(Path.of(folder, "bin")))
               .setServerConfig("synchronous_commit", "on")
               .setServerConfig("fsync", "on")
