@@ -11,6 +11,7 @@ import io.twinbox.files.Folders;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +114,15 @@ public final class NightlyReconcile {
     return Ticks.Outcome.succeeded(
         folder.balances.isEmpty()
             ? "Nothing to repair. No amounts were compared."
-            : "Balanced until %s.".formatted(folder.balances.get(0).until()));
+            : folder.balances.stream()
+                .map(NightlyReconcile::describe)
+                .collect(Collectors.joining(" ")));
+  }
+
+  private static String describe(Balance balanced) {
+    String range =
+        "Balanced: %s, from %s until %s."
+            .formatted(balanced.name(), balanced.since(), balanced.until());
+    return balanced.reason() == null ? range : range + " " + balanced.reason();
   }
 }

@@ -135,6 +135,33 @@ class SchedulesTest extends TotalsTestBase {
   }
 
   @Test
+  void aRequestedReconcileSaysWhatEachPairOfTotalsHasCompared() throws Exception {
+    for (String side : List.of(".totals.bigquery.sql", ".totals.postgres.sql")) {
+      Files.copy(topicDir.resolve("revenue" + side), topicDir.resolve("tax" + side));
+    }
+    row("C-1", "EUR", "1", "1", daysAgo(3));
+    runConsumerSince(daysAgo(10));
+    Environment folder = TopicSettings.read(topicDir, settings);
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    jdbc.execute("INSERT INTO twinbox_request VALUES (1, 'reconcile', 'ledger')");
+
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+
+    List<String> compared =
+        jdbc.query(
+            "SELECT name, since, until FROM reconcile_result WHERE name <> '' ORDER BY name",
+            (row, number) ->
+                "Balanced: %s, from %s until %s."
+                    .formatted(
+                        row.getString("name"),
+                        row.getTimestamp("since").toInstant(),
+                        row.getTimestamp("until").toInstant()));
+    assertThat(compared).hasSize(2);
+    assertThat(jdbc.queryForObject("SELECT summary FROM twinbox_request", String.class))
+        .isEqualTo(String.join(" ", compared));
+  }
+
+  @Test
   void aBackfillWorksForAUserWhoMayNotWriteToTheAuditTrail() throws Exception {
     jdbc.execute(SqlResources.read("sql/roles/create-roles.sql"));
     jdbc.execute(SqlResources.read("sql/schema/R__roles.sql"));
