@@ -2,6 +2,7 @@ package io.twinbox.local;
 
 import com.google.common.base.Ascii;
 import com.google.common.xml.XmlEscapers;
+import io.twinbox.config.SecretNames;
 import io.twinbox.config.Secrets;
 import java.util.List;
 import java.util.Objects;
@@ -22,10 +23,10 @@ import org.apache.camel.util.json.Jsoner;
 @ManagedResource(description = "The traced steps of a local run")
 public final class TracedSteps extends ManagedBacklogTracer {
 
-  private static final String SECRET_NAME =
-      "(?i:authorization|cookie|signature|secret|password|token|api.?key)";
   private static final String SECRET_FIELD =
-      "(" + SECRET_NAME + "\"?\\s*[:=]\\s*)(?:\"(?:[^\"\\\\]|\\\\.)*+\"?|\\{\\{.*?}}|[^&,}\\n]+)";
+      "("
+          + SecretNames.HIDDEN
+          + "[\\w-]{0,80}+\"?\\s*[:=]\\s*)(?:\"(?:[^\"\\\\]|\\\\.)*+\"?|\\{\\{.*?}}|[^&,}\\n]+)";
 
   TracedSteps(CamelContext camel, BacklogTracer tracer) {
     super(camel, tracer);
@@ -63,7 +64,7 @@ public final class TracedSteps extends ManagedBacklogTracer {
       for (JsonObject header :
           message.<List<JsonObject>>getCollectionOrDefault("headers", List.of())) {
         String name = header.getString("key");
-        Object value = name.matches(".*" + SECRET_NAME) ? "(hidden)" : header.get("value");
+        Object value = SecretNames.isHidden(name) ? "(hidden)" : header.get("value");
         xml.append("<header key='%s'>%s</header>".formatted(shown(name), shown(value)));
       }
       xml.append("</headers></backlogTracerEventMessage>");

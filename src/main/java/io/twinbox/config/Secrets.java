@@ -30,7 +30,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
 public final class Secrets extends DefaultPropertiesParser {
 
   /** A setting's value that comes from outside the properties files, and so may be a secret. */
-  public record Value(String setting, String text, boolean isSecret) {}
+  public record Value(String setting, String text, boolean isSecret, boolean isHidden) {}
 
   /**
    * The prefix of a reference to a password. The URI of an HTTP step contains
@@ -46,10 +46,6 @@ public final class Secrets extends DefaultPropertiesParser {
   /** Matches a value that is already URL-encoded. */
   public static final Pattern ENCODED =
       Pattern.compile("(?=.*%)([\\w.~*=/-]|%(2[0-46-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-E]))++");
-
-  private static final Pattern SECRET_NAME =
-      Pattern.compile(
-          "(?i)(key|secret|pass(word|wd|phrase)?|pwd?|token|credentials?)(?![a-z]|[._-](url|uri|path|query))");
 
   /**
    * Matches the names of Twinbox's own settings. A trailing line break is not trimmed from their
@@ -102,10 +98,6 @@ public final class Secrets extends DefaultPropertiesParser {
     return (Secrets) ((PropertiesComponent) camel.getPropertiesComponent()).getPropertiesParser();
   }
 
-  public static boolean isSecretName(String name) {
-    return SECRET_NAME.matcher(name).find();
-  }
-
   public static String withoutLineBreak(String value) {
     return CharMatcher.anyOf("\r\n").trimTrailingFrom(value);
   }
@@ -144,7 +136,13 @@ public final class Secrets extends DefaultPropertiesParser {
 
   /** Returns the values of the secret settings that routes have read so far. */
   public List<String> secretTexts() {
-    return values.values().stream().filter(Value::isSecret).map(Value::text).toList();
+    return values.values().stream().filter(Value::isHidden).map(Value::text).toList();
+  }
+
+  /** Returns whether a text contains a secret, even a short or a URL-encoded one. */
+  public boolean areIn(String text) {
+    return !hide(text).equals(text)
+        || in(text).stream().anyMatch(value -> value.isHidden && value.text.length() > 3);
   }
 
   /** Replaces each secret in an error's text with the name of its setting. */
@@ -153,7 +151,7 @@ public final class Secrets extends DefaultPropertiesParser {
     for (Value value : values.values()) {
       List<String> words = Splitter.onPattern("\\W+").omitEmptyStrings().splitToList(value.text);
       if (String.join("", words).length() >= MIN_HIDDEN_LENGTH
-          && (value.isSecret || REFERENCE.matcher(value.text).find())) {
+          && (value.isHidden || REFERENCE.matcher(value.text).find())) {
         // Also match the secret if the error has URL-encoded or dropped its punctuation.
         String forms =
             Pattern.quote(value.text) + "|" + String.join("(?:%(?:25)?\\p{XDigit}{2}|\\W)*", words);
@@ -219,7 +217,8 @@ public final class Secrets extends DefaultPropertiesParser {
   private String mask(String setting, String name, String value) {
     String text = unchanged.contains(setting) ? value : withoutLineBreak(value);
     String names = setting + " " + name;
-    values.put(names, new Value(setting, text, isSecretName(names)));
+    boolean isSecret = SecretNames.isSecretSetting(names);
+    values.put(names, new Value(setting, text, isSecret, isSecret || SecretNames.isHidden(names)));
     return refersToSettings(text)
         ? text
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);

@@ -1,6 +1,6 @@
 package io.twinbox.serve;
 
-import io.twinbox.config.Secrets;
+import io.twinbox.config.SecretNames;
 import io.twinbox.errors.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class StartWarnings {
         .sorted()
         .filter(
             name ->
-                Secrets.isSecretName(name)
+                SecretNames.isSecretSetting(name)
                     && variables.get(name).strip().matches("(?s)([\"']).*\\1"))
         .map(
             name ->

@@ -50,6 +50,7 @@ class LocalTracingTest {
             steps:
               - setHeader: {name: X-Account, simple: "${properties:provider.key}"}
               - setHeader: {name: Authorization, constant: Basic private-login}
+              - setHeader: {name: X-Auth-Key, constant: private-header}
               - to: sql:SELECT 'private-row'?outputHeader=X-Tenant
               - to: "{{provider.url}}/orders?a=1&b=2"
               - unmarshal: {json: {}}
@@ -98,7 +99,11 @@ class LocalTracingTest {
         .provider
         .answerWith(
             request ->
-                new LocalProvider.Answer(200, "{\"access_token\": \"private-token\", \"id\": 7}"));
+                new LocalProvider.Answer(
+                    200,
+                    """
+                    {"access_token": "private-token", "id": 7, "private_key": "private-pem",
+                     "client_assertion": "private-claim", "event_key": "E-1"}"""));
   }
 
   @AfterEach
@@ -135,9 +140,15 @@ class LocalTracingTest {
       trace.append(exec(tracer, "dumpAllTracedMessagesAsXml()").path("value").asText());
     }
     assertThat(trace)
-        .contains("publish-send", "apply-once", "{{provider.key}}", "{access_token=(hidden), id=7}")
+        .contains(
+            "publish-send",
+            "apply-once",
+            "{{provider.key}}",
+            "{access_token=(hidden), id=7, ",
+            "event_key=E-1")
+        .containsPattern("Idempotency-Key'>\\p{XDigit}{8}-")
         .containsOnlyOnce("publish-if-any")
-        .doesNotContain("private");
+        .doesNotContainPattern("private(?!_key)");
     assertThat(run.backends().provider.requests())
         .singleElement()
         .satisfies(

@@ -38,6 +38,16 @@ class BodiesInJmxTest {
             .replace(
                 "{{twinbox.consumer}}",
                 "{{provider.key}}?key=RAW({{provider.key}})&responseTimeout=3600000"));
+    Files.writeString(
+        call.resolveSibling("handle.camel.yaml"),
+        """
+        - from:
+            uri: direct:handle
+            steps:
+              - to: sql:SELECT md5('{{provider.key}}')
+              - enrich: {constant: "sql:SELECT length('{{provider.key}}')"}
+              - to: sql:SELECT 'no-secret'
+        """);
     try (SampleServices services = new SampleServices(TwinboxTest.createDatabase());
         TwinboxProcess serve =
             TwinboxProcess.command(
@@ -62,6 +72,9 @@ class BodiesInJmxTest {
 
       // The tracers are not listed, so Hawtio offers no tab. They are still there, and record.
       assertThat(search("org.apache.camel:type=tracer,*")).isEmpty();
+      assertThat(search("org.apache.camel:*").toString())
+          .contains("no-secret")
+          .doesNotContain("key-of-PAYMENTS");
       List<Map<String, Object>> requests = new ArrayList<>();
       for (JsonNode context : search("org.apache.camel:type=context,*")) {
         String tracer = context.asText().replaceFirst(",.*", ",type=tracer,name=BacklogTracer");

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.BufferedHttpEntity;
+import org.apache.hc.core5.http.message.BasicHeader;
 
 /**
  * A placeholder for a secret header, whose value is looked up just before each request is sent.
@@ -66,7 +67,9 @@ record Credential(
       if (header.getValue() instanceof Credential credential
           && credential.header.equalsIgnoreCase(header.getKey())) {
         parts = parts == null ? parts(request) : parts;
-        request.setHeader(credential.header, credential.lookup.apply(parts));
+        request.setHeader(
+            new BasicHeader(
+                credential.header, credential.lookup.apply(parts), /* sensitive= */ true));
       }
     }
   }

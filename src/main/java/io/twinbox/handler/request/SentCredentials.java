@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.BaseEncoding;
-import io.twinbox.config.Secrets;
+import io.twinbox.config.SecretNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.BitSet;
@@ -39,8 +39,6 @@ final class SentCredentials {
           "(?<![\\w%.-])([\\w%.-]++)(?=(?:\"\\s*:\\s*\"?|=\"?|(?: [^<>]{0,300})?>|\"\r\n\r\n)"
               + "((?<=\")(?:[^\"\\\\]|\\\\.){1,4096}+|(?<=>)[^<]{1,4096}|[^&\"\r\n]{1,4096}))");
 
-  private static final Pattern SECRET_NAME =
-      Pattern.compile("(?i)auth(?!or$)|^sig$|signature|assertion|cookie|session|jwt");
   private static final Pattern ORDINARY_HEADER =
       Pattern.compile("(?i)(accept|content|trace).*|host|connection|user-agent|idempotency-key");
 
@@ -48,13 +46,20 @@ final class SentCredentials {
   private static final Pattern OPAQUE =
       Pattern.compile("(?<![^/?&=])(?![a-z_.-]{1,19}(?![^/?&=]))[^/?&=]{8,}");
 
+  /**
+   * Matches a short word or name, such as refund, paymentMethods, invoice.paid or PAYMENT_FAILED.
+   */
+  private static final Pattern PLAIN_WORD =
+      Pattern.compile(
+          "(?=.{1,19}$)(?:[A-Z]?[a-z]{2,14}(?:(?:[_.-][A-Z]?|[A-Z])[a-z]{2,14})*|[A-Z]{2,7}(?:_[A-Z]{2,7})*)");
+
   private final Set<String> runs = new HashSet<>();
   private final boolean asksForToken;
 
   SentCredentials(ClassicHttpRequest request, List<String> secretSettings) throws IOException {
     secretSettings.forEach(this::add);
     for (Header header : request.getHeaders()) {
-      if (!ORDINARY_HEADER.matcher(header.getName()).matches() && header.getValue() != null) {
+      if (header.getValue() != null && mayBeCredential(header)) {
         String value = header.getValue().replaceFirst("(?i)^(Basic|Bearer|Token) +", "");
         add(value);
         if (header.getValue().matches("(?i)Basic .*") && BaseEncoding.base64().canDecode(value)) {
@@ -63,7 +68,12 @@ final class SentCredentials {
         }
       }
     }
-    OPAQUE.matcher(request.getPath()).results().forEach(part -> add(part.group()));
+    OPAQUE
+        .matcher(request.getPath())
+        .results()
+        .map(MatchResult::group)
+        .filter(PLAIN_WORD.asMatchPredicate().negate())
+        .forEach(this::add);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     if (request.getEntity() != null) {
       request.getEntity().writeTo(body);
@@ -72,10 +82,17 @@ final class SentCredentials {
     FIELD
         .matcher(fields)
         .results()
-        .filter(it -> Secrets.isSecretName(it.group(1)) || SECRET_NAME.matcher(it.group(1)).find())
+        .filter(it -> SecretNames.isHidden(it.group(1)))
         .forEach(field -> add(field.group(2)));
     asksForToken =
         fields.contains("grant_type") || request.getPath().matches("(?i)[^?]*token/?(\\?.*)?");
+  }
+
+  private static boolean mayBeCredential(Header header) {
+    return header.isSensitive()
+        || !ORDINARY_HEADER.matcher(header.getName()).matches()
+            && (SecretNames.isHidden(header.getName())
+                || !PLAIN_WORD.matcher(header.getValue()).matches());
   }
 
   boolean asksForToken() {
@@ -104,7 +121,10 @@ final class SentCredentials {
     }
   }
 
-  /** Returns the beginning of a text. It looks past the limit, which may split a credential. */
+  /**
+   * Returns the first {@code limit} characters of a text, with its credentials hidden. It also
+   * searches beyond the limit, so that a credential is recognised even if the limit cuts it in two.
+   */
   String hideIn(String text, int limit) {
     List<MatchResult> places = letters(text.substring(0, Math.min(text.length(), 2 * limit)));
     String letters = join(places);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -117,6 +118,31 @@ class RefusalTest extends CallRouteFixture {
 
     assertThat(failure("- to: sql:SELECT token FROM tenant?outputHeader=Authorization\n" + CHARGE))
         .hasMessageEndingWith("401: expired, (hidden)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          setHeader: {name: X-Type, constant: refund}                   | charge_already_refunded | charge_already_refunded
+          setHeader: {name: X-Type, constant: PAYMENT_FAILED}           | payment_failed          | payment_failed
+          setHeader: {name: CamelHttpPath, constant: /paymentMethods}   | payment_method_expired  | payment_method_expired
+          setHeader: {name: X-Auth-Key, constant: refund}               | charge_already_refunded | charge_already_(hidden)ed
+          setHeader: {name: X-Type, constant: Bearer refund}            | charge_already_refunded | charge_already_(hidden)ed
+          setHeader: {name: X-Type, simple: '${properties:shop.jwt}'}   | charge_already_voided   | charge_already_(hidden)ed
+          to: sql:SELECT word FROM tenant?outputHeader=X-Type           | charge_already_refunded | charge_already_(hidden)ed
+          setHeader: {name: X-Type, constant: qwhzkdlaprmvtcxe}         | bad_qwhzkdlaprmvtcxe    | bad_(hidden)
+          setHeader: {name: CamelHttpPath, constant: /qWhZkDlaPr}       | bad_qWhZkDlaPr          | bad_(hidden)
+          setHeader: {name: CamelHttpPath, constant: /QWHZKDLAPR}       | bad_QWHZKDLAPR          | bad_(hidden)
+          """)
+  void aPlainWordUnderAHarmlessNameIsNoCredential(String step, String code, String shown) {
+    settings.setProperty("shop.jwt", "void");
+    rows = "[{\"word\": \"refund\"}]";
+    provider.answerWith(request -> new Answer(400, "{\"code\": \"%s\"}".formatted(code)));
+
+    assertThat(failure("- " + step + "\n" + CHARGE)).hasMessageEndingWith("400: " + shown);
+    assertThat(sequence.refusal()).contains(shown);
   }
 
   @Test
