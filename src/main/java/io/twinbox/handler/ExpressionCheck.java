@@ -39,6 +39,10 @@ final class ExpressionCheck {
     /** Replaces the words that the patterns below use for the parts of an expression. */
     private static String expand(String pattern) {
       return pattern
+          .replace("CONVERSION", "START(?:\\w+As|convertTo)\\((?:ARGUMENT,)?\\s*['\"]?")
+          .replace("COUNT", "\\.(?:size|length)(?:\\(\\))?}")
+          .replace("FLOAT", "(?:java.lang.)?[Ff]loat")
+          .replace("WHOLE", "(?:java.\\w+.)?(?:int|long|short|Integer|Long|Short|BigInteger)")
           .replace("ARGUMENT", "(?:FUNCTION|'[^']*'|\"[^\"]*\"|[^{},])*+")
           .replace("ONLY_DATA", "(?=(?:[^{}]*START)*?[^{}]*DATA)(?:FUNCTION|[./_-])++")
           .replace("FUNCTION", Names.FUNCTION)
@@ -125,7 +129,7 @@ final class ExpressionCheck {
               KEEP_DECIMALS),
           new Rule(
               "resultType=(java.lang.)?(int|long|Integer|Long)",
-              "^START(?:body|header|variable|exchangeProperty)",
+              "^START(?:body|header|variable|exchangeProperty)(?![^{}]*COUNT)",
               DROPS_DECIMALS,
               KEEP_DECIMALS),
           new Rule(
@@ -141,6 +145,19 @@ final class ExpressionCheck {
               "(?:STARTsplit\\((?:ARGUMENT,)?|\\.split\\()\\s*['\"]?[|.]+['\"]?\\)",
               "the separator is a regular expression, in which `|` and `.` have a special meaning",
               "Write [|] or [.]."));
+
+  private static final String ROUNDS =
+      "a Float keeps only seven digits, so 131072.01 becomes 131072.02";
+  private static final String KEEP_DIGITS = "Leave the type out, or write java.math.BigDecimal.";
+
+  /** Twinbox 0.10.0 accepted these conversions without a warning, so they get only a note. */
+  private static final List<Rule> INEXACT =
+      List.of(
+          new Rule("simple", "CONVERSIONFLOAT['\"]?\\s*\\)", ROUNDS, KEEP_DIGITS),
+          new Rule(Rule.expand("type=FLOAT"), "", ROUNDS, KEEP_DIGITS),
+          new Rule("simple", "CONVERSIONWHOLE['\"]?\\s*\\)", DROPS_DECIMALS, KEEP_DECIMALS),
+          new Rule(
+              Rule.expand("type=WHOLE"), "^DATA(?![^{}]*COUNT)", DROPS_DECIMALS, KEEP_DECIMALS));
 
   private static final Pattern ONLY_DATA = Pattern.compile(Rule.expand("ONLY_DATA"));
 
@@ -189,6 +206,7 @@ final class ExpressionCheck {
         check("simple", "${split(%s)}".formatted(tokenize.getToken()), at);
       }
     }
+    Steps.conversions(step).forEach((type, value) -> check("type=" + type, value, at));
     Steps.assignments(step).forEach((name, value) -> check(name, origin(value), at));
     if (step instanceof SplitDefinition) {
       noteChange("this `split` finds no list", at);
@@ -227,6 +245,9 @@ final class ExpressionCheck {
     if (StrictMode.isOn(camel)) {
       find(SURPRISING, kind, camel.resolvePropertyPlaceholders(text), at)
           .forEach(warning -> warnings.add(warning.asNoteBefore(Edition.V0_10)));
+      find(INEXACT, kind, text, at).stream()
+          .filter(note -> !warnings.contains(note.asNoteBefore(Edition.V0_10)))
+          .forEach(note -> warnings.add(note.asNoteInEveryEdition()));
     }
   }
 

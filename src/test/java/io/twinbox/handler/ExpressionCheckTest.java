@@ -100,6 +100,39 @@ class ExpressionCheckTest {
     assertThat(check(step)).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "setBody: {simple: {expression: '${body[total]}', resultType: TYPE}}",
+        "setHeaders: {headers: [{name: a, simple: {expression: '${header.total}', resultType: TYPE}}]}",
+        "convertBodyTo: TYPE",
+        "convertHeaderTo: {name: total, type: TYPE}",
+        "convertVariableTo: {name: total, type: TYPE}",
+        "unmarshal: {json: {unmarshalType: TYPE}}",
+        "setBody: {simple: '${convertTo(${body[total]},TYPE)}'}",
+        "setBody: {simple: '${bodyAs(TYPE)}'}",
+        "to: 'sql:SELECT :#${headerAs(total, TYPE)}'"
+      })
+  void aTypeThatChangesAnAmountIsReportedWhereverARouteNamesIt(String step) {
+    assertThat(check(step.replace("TYPE", "java.lang.Float")))
+        .singleElement()
+        .matches(Finding::staysNote)
+        .asString()
+        .contains("131072.02", "BigDecimal");
+    assertThat(check(step.replace("TYPE", "java.lang.Integer")))
+        .singleElement()
+        .asString()
+        .contains("drops decimals");
+    assertThat(check(step.replace("TYPE", "java.math.BigDecimal"))).isEmpty();
+  }
+
+  @Test
+  void aFloatIsReportedInAnyLanguageAndACountMayBeAnInteger() {
+    assertThat(check("setBody: {xpath: {expression: /total, resultType: float}}")).hasSize(1);
+    assertThat(check("to: 'language:simple:${body}?resultType=java.lang.Float'")).hasSize(1);
+    assertThat(check("setBody: {simple: {expression: '${body.size}', resultType: int}}")).isEmpty();
+  }
+
   @Test
   void theSeparatorOfTokenizeIsCheckedToo() {
     String option = "tokenize: '|'";
