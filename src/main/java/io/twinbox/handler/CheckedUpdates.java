@@ -1,9 +1,11 @@
 package io.twinbox.handler;
 
+import com.google.common.collect.Iterables;
 import com.google.common.reflect.Reflection;
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
+import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictMode;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -20,6 +22,9 @@ import org.apache.camel.LineNumberAware;
 import org.apache.camel.component.sql.SqlComponent;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
+import org.apache.camel.model.FilterDefinition;
+import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.annotations.Component;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -35,8 +40,9 @@ import org.springframework.jdbc.core.PreparedStatementCreator;
 final class CheckedUpdates extends SqlComponent {
 
   private static final String OPTION = "allowNoRows";
-  private static final String REMEDY =
-      "If that is expected, add the option `allowNoRows=true` to the step.";
+  private static final String ADD_OPTION = "add the option `allowNoRows=true` to the step";
+  private static final String SPLIT_STEP =
+      "move it into a step of its own, and give only that step the option `allowNoRows=true`";
 
   /** Matches a write, except for INSERT … VALUES … ON CONFLICT, which is meant to skip a row. */
   private static final Pattern WRITE =
@@ -59,15 +65,31 @@ final class CheckedUpdates extends SqlComponent {
    * Makes the step fail if one of its writes changes no row. If the folder's edition does not have
    * that rule yet, {@code twinbox check} prints a note. The endpoint must have loaded its SQL.
    */
-  void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
-    if (sql.getEndpointUri().contains(OPTION + "=true")) {
-      return;
-    }
-    List<String> writes =
+  void watch(ProcessorDefinition<?> step, SqlEndpoint sql, List<Finding> notes) {
+    List<String> statements =
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
             .filter(statement -> !statement.isBlank())
-            .map(statement -> checkedWrite(step, statement, notes))
             .toList();
+    boolean hasSeveral =
+        statements.stream().filter(it -> WRITE.matcher(it).lookingAt()).count() > 1;
+    if (sql.getEndpointUri().contains(OPTION + "=true")) {
+      if (hasSeveral && StrictMode.isOn(getCamelContext())) {
+        notes.add(
+            Finding.at(
+                    step,
+                    "`allowNoRows` covers all writes of this step, so a message is applied even if none of them changes a row",
+                    "For each write that may change nothing, %s.".formatted(SPLIT_STEP))
+                .asNoteInEveryEdition());
+      }
+      return;
+    }
+    if (statements.size() == 1 && !sql.isBatch() && hasFallback(step, statements.get(0))) {
+      return;
+    }
+    // The option covers a whole step, so it must not be advised for one of several writes.
+    String remedy = hasSeveral ? SPLIT_STEP : ADD_OPTION;
+    List<String> writes =
+        statements.stream().map(statement -> checkedWrite(step, statement, remedy, notes)).toList();
     if (writes.stream().allMatch(Objects::isNull)) {
       return;
     }
@@ -85,11 +107,11 @@ final class CheckedUpdates extends SqlComponent {
             return plain.execute(
                 creator,
                 statement -> {
-                  T result = camel.doInPreparedStatement(watched(statement, writes.get(0)));
+                  T result = camel.doInPreparedStatement(watched(statement, writes.get(0), remedy));
                   // The SQL may have several statements, and Camel reads only the first result.
                   for (String write : writes.subList(1, writes.size())) {
                     statement.getMoreResults();
-                    failIf(write != null && hasNoRow(statement), write);
+                    failIf(write != null && hasNoRow(statement), write, remedy);
                   }
                   return result;
                 });
@@ -97,8 +119,21 @@ final class CheckedUpdates extends SqlComponent {
         });
   }
 
+  /** Returns whether the next step runs another statement if this one has changed no row. */
+  private static boolean hasFallback(ProcessorDefinition<?> step, String statement) {
+    List<ProcessorDefinition<?>> steps = Steps.sequence(step);
+    return !statement.matches("(?is).*\\bRETURNING\\b.*")
+        && step instanceof ToDefinition to
+        && to.getVariableReceive() == null
+        && Iterables.get(steps, steps.indexOf(step) + 1, null) instanceof FilterDefinition next
+        && next.getDisabled() == null
+        && Steps.text(next).equals("${header.CamelSqlUpdateCount} == 0")
+        && next.getOutputs().stream().anyMatch(AddedStepCheck::isSql);
+  }
+
   /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */
-  private String checkedWrite(LineNumberAware step, String statement, List<Finding> notes) {
+  private String checkedWrite(
+      LineNumberAware step, String statement, String remedy, List<Finding> notes) {
     Matcher write = WRITE.matcher(statement);
     if (!write.lookingAt()) {
       return null;
@@ -112,12 +147,17 @@ final class CheckedUpdates extends SqlComponent {
         && !(keyword.equals("INSERT") && PLAIN_INSERT.matcher(statement).lookingAt())) {
       String change = "with twinbox.edition=%s, the message fails if this %s changes no row";
       notes.add(
-          Finding.at(step, change.formatted(edition, keyword), REMEDY).asNoteInEveryEdition());
+          Finding.at(
+                  step,
+                  change.formatted(edition, keyword),
+                  "If that is expected, %s.".formatted(remedy))
+              .asNoteInEveryEdition());
     }
     return null;
   }
 
-  private static PreparedStatement watched(PreparedStatement statement, String write) {
+  private static PreparedStatement watched(
+      PreparedStatement statement, String write, String remedy) {
     if (write == null) {
       return statement;
     }
@@ -129,7 +169,8 @@ final class CheckedUpdates extends SqlComponent {
               result instanceof int[] batch
                   ? IntStream.of(batch).anyMatch(rows -> rows == 0)
                   : method.getName().equals("execute") && hasNoRow(statement),
-              write);
+              write,
+              remedy);
           return result;
         });
   }
@@ -140,11 +181,11 @@ final class CheckedUpdates extends SqlComponent {
         : !executed.getResultSet().isBeforeFirst();
   }
 
-  private static void failIf(boolean changedNoRow, String write) {
+  private static void failIf(boolean changedNoRow, String write, String remedy) {
     if (changedNoRow) {
       throw new IllegalStateException(
-          "The %s changed no row. Add the row that it needs, and replay the message. If the statement may change nothing, add the option `allowNoRows=true` to the step"
-              .formatted(write));
+          "The %s changed no row. Add the row that it needs, and replay the message. If the statement may change nothing, or a trigger writes the row elsewhere and returns NULL, %s"
+              .formatted(write, remedy));
     }
   }
 }

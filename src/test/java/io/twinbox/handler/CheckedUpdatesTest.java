@@ -3,6 +3,8 @@ package io.twinbox.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.twinbox.errors.Finding;
+import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.testing.Handlers;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import javax.sql.DataSource;
 import org.apache.camel.Exchange;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +94,74 @@ class CheckedUpdatesTest {
 
     assertFails(fails, current, option, sql, dir);
     assertFails(false, older, option, sql, dir);
+  }
+
+  @Test
+  void theOptionIsNeverAdvisedForAStepWithSeveralWrites(@TempDir Path dir) throws IOException {
+    Path file =
+        Files.writeString(
+            dir.resolve("book.sql"), "INSERT INTO t SELECT 2, 2 WHERE false; UPDATE t SET n = 1");
+    String step = "- to: 'sql:file:%s?allowNoRows=%s'";
+    try (Handlers before = withEdition("0.9");
+        Handlers raised = withEdition("0.10")) {
+      StrictMode.turnOn(before.camel);
+      StrictMode.turnOn(raised.camel);
+
+      assertThat(before.load(dir, step.formatted(file, false)))
+          .singleElement()
+          .asString()
+          .contains("this INSERT changes no row", "a step of its own");
+      raised.load(dir, step.formatted(file, false));
+      assertThat(raised.run("", Map.of()).getException()).hasMessageContaining("a step of its own");
+      assertThat(raised.load(dir, step.formatted(file, true)))
+          .singleElement()
+          .matches(Finding::staysNote)
+          .asString()
+          .contains("covers all writes", "a step of its own");
+      assertThat(raised.load(dir, "- to: 'sql:SELECT 1; UPDATE t SET n = 1?allowNoRows=true'"))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void theErrorNamesATriggerThatWritesTheRowElsewhere(@TempDir Path dir) {
+    new JdbcTemplate(database)
+        .execute(
+            """
+            CREATE TABLE routed (id int);
+            CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN INSERT INTO t VALUES (NEW.id); RETURN NULL; END';
+            CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route()""");
+
+    current.load(dir, "- to: sql:INSERT INTO routed VALUES (2)");
+    assertThat(current.run("", Map.of()).getException()).hasMessageContaining("a trigger");
+    current.load(dir, "- to: sql:INSERT INTO routed VALUES (2)?allowNoRows=true");
+    assertThat(current.run("", Map.of()).getException()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          false | UPDATE t SET n = 1 WHERE id = 2                | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
+          true  | UPDATE t SET n = 1 WHERE id = 2                | == 0 | to: 'sql:UPDATE t SET n = 1 WHERE id = 3'
+          true  | UPDATE t SET n = 1 WHERE id = 2                | == 0 | log: unknown
+          true  | UPDATE t SET n = 1 WHERE id = 2                | > 0  | to: 'sql:INSERT INTO t VALUES (2, 1)'
+          true  | UPDATE t SET n = 1 WHERE id = 2 RETURNING n    | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
+          true  | UPDATE t SET n = 1 WHERE id = :#id?batch=true  | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
+          true  | UPDATE t SET n = 1; UPDATE t SET n = 1 WHERE false | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
+          """)
+  void aWriteMayChangeNoRowIfTheNextStepThenRunsAnotherStatement(
+      boolean fails, String sql, String count, String fallback, @TempDir Path dir) {
+    current.load(
+        dir,
+        "- to: 'sql:%s'\n- filter: {simple: '${header.CamelSqlUpdateCount} %s', steps: [%s]}"
+            .formatted(sql, count, fallback));
+
+    Exchange exchange = current.run(List.of(Map.of("id", 1), Map.of("id", 2)), Map.of());
+
+    assertThat(String.valueOf(exchange.getException())).contains(fails ? "changed no row" : "null");
   }
 
   private static void assertFails(
