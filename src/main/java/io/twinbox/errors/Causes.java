@@ -39,6 +39,11 @@ public final class Causes {
     return quotesValue ? QUOTED.matcher(line).replaceAll("$1...$2") : line;
   }
 
+  /** Describes the failure of a step that cannot follow the advice to parse the payload first. */
+  public static String withoutAdvice(Throwable exception) {
+    return describe(exception).replace(ExpressionErrors.REMEDY, "");
+  }
+
   private static String message(Throwable exception, Throwable root) {
     if (root instanceof UnknownHostException) {
       return "unknown host " + root.getMessage();

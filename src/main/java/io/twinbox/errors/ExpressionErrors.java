@@ -21,7 +21,7 @@ final class ExpressionErrors {
       Pattern.compile("Index: \\d+, Size: \\d+ out of bounds");
   private static final Pattern NO_FIELD =
       Pattern.compile("(?s)Key: .* of type: ([\\w.$\\[]+) using OGNL path \\[[^\\n]*]");
-  private static final String REMEDY = ". Fields are written as [name], and need `unmarshal` first";
+  static final String REMEDY = ". Fields are written as [name], and need `unmarshal` first";
 
   private ExpressionErrors() {}
 

@@ -3,6 +3,7 @@ package io.twinbox.errors;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.camel.LineNumberAware;
 
 /** Twinbox cannot start as it is configured. Printed without a stack trace. */
 public class StartupException extends RuntimeException {
@@ -33,6 +34,12 @@ public class StartupException extends RuntimeException {
 
   public List<Finding> findings() {
     return findings;
+  }
+
+  public static void require(boolean isRight, LineNumberAware step, String problem, String remedy) {
+    if (!isRight) {
+      throw new StartupException(Finding.at(step, problem, remedy));
+    }
   }
 
   public static void throwIfAny(Collection<Finding> findings) {

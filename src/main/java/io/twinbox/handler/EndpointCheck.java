@@ -1,5 +1,6 @@
 package io.twinbox.handler;
 
+import com.google.common.collect.Lists;
 import io.twinbox.config.Edition;
 import io.twinbox.database.JoinedDataSource;
 import io.twinbox.errors.Finding;
@@ -8,16 +9,19 @@ import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictMode;
 import io.twinbox.handler.parameters.JdbcValues;
 import io.twinbox.handler.parameters.SqlParameterBinder;
+import io.twinbox.handler.request.StepResults;
 import io.twinbox.handler.template.Texts;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Endpoint;
 import org.apache.camel.component.http.HttpEndpoint;
 import org.apache.camel.component.jdbc.JdbcEndpoint;
+import org.apache.camel.component.micrometer.MicrometerEndpoint;
 import org.apache.camel.component.sql.SqlComponent;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
@@ -86,9 +90,8 @@ record EndpointCheck(
     if (component.startsWith("http")
         && StrictMode.isOn(camel)
         && !uri.contains("httpMethod=")
-        && Steps.sequence(step).stream()
-            .anyMatch(
-                s -> s instanceof SetHeaderDefinition h && "CamelHttpQuery".equals(h.getName()))) {
+        && sets(Steps.sequence(step).stream(), "CamelHttpQuery")
+        && !sets(preparing(step), "CamelHttpMethod")) {
       findings.add(
           Finding.at(
               step,
@@ -127,6 +130,8 @@ record EndpointCheck(
       configure(jdbc);
     } else if (endpoint instanceof HttpEndpoint http) {
       warnings.addAll(HttpOptionCheck.notes(step, uri, http));
+    } else if (endpoint instanceof MicrometerEndpoint meter) {
+      Meters.prepare(step, meter);
     } else if (endpoint instanceof SqlEndpoint sql) {
       check(step, sql);
       configure(sql);
@@ -134,6 +139,19 @@ record EndpointCheck(
         checkLookup(step, sql);
       }
     }
+  }
+
+  private static boolean sets(Stream<ProcessorDefinition<?>> steps, String header) {
+    return steps.anyMatch(
+        step -> step instanceof SetHeaderDefinition set && header.equals(set.getName()));
+  }
+
+  /** Returns the steps directly before a request, because a method applies to one request only. */
+  private static Stream<ProcessorDefinition<?>> preparing(ProcessorDefinition<?> request) {
+    List<ProcessorDefinition<?>> steps = Steps.sequence(request);
+    return Lists.reverse(steps.subList(0, steps.indexOf(request))).stream()
+        .takeWhile(
+            step -> step.getOutputs().isEmpty() && !step.getShortName().matches("to|enrich"));
   }
 
   private void checkLookup(ProcessorDefinition<?> step, SqlEndpoint sql) {
@@ -182,6 +200,8 @@ record EndpointCheck(
     if (sql.getOutputType() == SqlOutputType.StreamList) {
       // Stream rows on the handler's connection, because a new one would miss uncommitted changes.
       sql.getJdbcTemplate().setDataSource(new TransactionAwareDataSourceProxy(dataSource));
+    } else if (sql.getOutputType() == SqlOutputType.SelectOne && sql.getOutputClass() == null) {
+      StepResults.noticeRows(sql);
     }
     SqlParameterBinder binder = new SqlParameterBinder('#');
     if (sql.isBatch() && Edition.includes(camel, Edition.V0_10)) {

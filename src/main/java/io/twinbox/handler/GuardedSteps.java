@@ -3,12 +3,15 @@ package io.twinbox.handler;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.StrictDecoding;
+import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.request.LookupStep;
 import io.twinbox.handler.request.RequestSequence;
+import io.twinbox.handler.request.StepResults;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.AsyncCallback;
+import org.apache.camel.AsyncProcessor;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.NamedNode;
@@ -58,11 +61,11 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
                   .formatted(step.getShortName()),
               "Remove `parallelProcessing`."));
     }
-    GuardedStep guarded = guard(camel, step, target, inHandler);
+    AsyncProcessor guarded = StepResults.watch(camel, step, guard(camel, step, target, inHandler));
     if (!(inHandler && inCall)) {
       return guarded;
     }
-    GuardedStep forCall = guard(camel, step, target, false);
+    AsyncProcessor forCall = StepResults.watch(camel, step, guard(camel, step, target, false));
     return new DelegateAsyncProcessor(guarded) {
       @Override
       public boolean process(Exchange exchange, AsyncCallback callback) {
@@ -72,7 +75,7 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
     };
   }
 
-  private static GuardedStep guard(
+  private static AsyncProcessor guard(
       CamelContext camel, NamedNode step, Processor target, boolean inTransaction) {
     if (step instanceof ConvertBodyDefinition convert
         && convert.getType().matches("(java\\.lang\\.)?String")) {
@@ -84,7 +87,10 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
         && camel.getEndpoint(to.getUri()) instanceof SqlEndpoint sql) {
       return new GuardedStep(new LookupStep(to, sql), false, sqlFile(step));
     }
-    return new GuardedStep(target, inTransaction, sqlFile(step));
+    GuardedStep guarded = new GuardedStep(target, inTransaction, sqlFile(step));
+    return step instanceof ToDefinition to && to.getUri().startsWith("micrometer")
+        ? new WatchedStep(guarded, new SkippedOnFailure())
+        : guarded;
   }
 
   static String sqlFile(NamedNode step) {

@@ -4,6 +4,7 @@ import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.request.DynamicPaths;
 import io.twinbox.handler.request.HttpSteps;
 import io.twinbox.handler.request.RequiredValues;
 import java.sql.Connection;
@@ -68,6 +69,9 @@ class HandlerGuard {
     }
     part.files().get(0).unsupported().ifPresent(findings::add);
     routes.forEach(route -> check(route, camel, findings));
+    if (kind == RouteFile.CALL) {
+      DynamicPaths.rewrite(camel, Steps.of(routes));
+    }
     checkSteps(part, Steps.of(routes), entries, findings);
     for (Finding stop : StopCheck.below("split|multicast", part, camel)) {
       if (Edition.includes(camel, Edition.V0_10)) {

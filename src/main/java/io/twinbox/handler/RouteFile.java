@@ -9,14 +9,14 @@ enum RouteFile {
       "handle.camel.yaml",
       "direct:handle",
       true,
-      "bean class dataformat direct jdbc language log sql validator xslt"),
+      "bean class dataformat direct jdbc language log micrometer sql validator xslt"),
 
   /** The route that calls an external service. It may run twice, so it must not write tables. */
   CALL(
       "call.camel.yaml",
       "direct:call",
       false,
-      "bean class dataformat direct http https language log sql validator xslt");
+      "bean class dataformat direct http https language log micrometer sql validator xslt");
 
   final String fileName;
   final String entry;

@@ -315,6 +315,14 @@ class HandlerGuardTest {
         .startsWith("call.camel.yaml:5: with the header CamelHttpQuery, this request is a GET");
     Files.writeString(topicDir.resolve("call.camel.yaml"), call + "?httpMethod=POST");
     assertThat(checkSteps("- log: x")).isEmpty();
+
+    String method = "- setHeader: {name: CamelHttpMethod, constant: GET}\n      - to:";
+    Files.writeString(topicDir.resolve("call.camel.yaml"), call.replace("- to:", method));
+    assertThat(checkSteps("- log: x")).isEmpty();
+    Files.writeString(
+        topicDir.resolve("call.camel.yaml"),
+        call.replace("- to:", method + " http://localhost/first\n      - to:"));
+    assertThat(checkSteps("- log: x")).startsWith("call.camel.yaml:7: with the header");
   }
 
   @Test

@@ -33,6 +33,7 @@ class SkippedWorkTest {
   @AutoClose private static final Handlers CURRENT = withEdition("0.10");
 
   private static final String PARSE = "- unmarshal: {json: {}}\n- ";
+  private static final String COUPON = "setHeader: {name: coupon, simple: '${body[coupon]}'} THEN ";
   private static final String PAYLOAD =
       """
       {"amount": {"cents": 5}, "none": null, "lines": [{"sku": 1}], "gaps": [1, null], "empty": []}""";
@@ -79,6 +80,11 @@ class SkippedWorkTest {
           ${header.price}          | to: "sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=price" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${header.p}              | setHeader: {name: p, simple: "${body[none]}"} THEN to: {uri: "sql:SELECT 1 WHERE false", parameters: {outputType: SelectOne, outputHeader: p}} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${body}                  | to: "sql:SELECT 1 WHERE false?outputType=SelectOne" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN to: "sql:SELECT CAST(:#${header.a} AS int)"
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN to: "sql:SELECT 1 IN (:#in:a)"
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN setBody: {constant: "SELECT CAST(:?a AS int)"} THEN to: jdbc:dataSource?useHeadersAsParameters=true
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN setHeader: {name: b, header: a} THEN removeHeader: a THEN to: "sql:CALL book(:#b)"
+          ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN split: {header: a, steps: [log: a]}
           ${body[liens]}           | split: {simple: "VALUE", steps: [log: a]}
           ${body[none]}            | split: {simple: "VALUE", steps: [log: a]}
           ${body[gaps]}            | split: {simple: "VALUE", steps: [log: a]}
@@ -110,6 +116,73 @@ class SkippedWorkTest {
       })
   void anExplicitNullADefaultAndAnEmptyListAreValues(String steps) {
     assertThat(outcome(CURRENT, steps)).isEqualTo("applied");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "log: '${header.coupon}' THEN to: 'sql:SELECT 1'",
+        "filter: {simple: '${header.coupon} != null', steps: [to: 'sql:CALL book(:#coupon)']} THEN to: 'sql:SELECT 1'",
+        "removeHeader: coupon THEN to: 'sql:SELECT 1'",
+        "filter: {simple: '${header.coupon} == null', steps: [setHeader: {name: coupon, constant: 0}]} THEN to: 'sql:CALL book(:#coupon)'",
+        "setHeader: {name: coupon, simple: '${header.coupon} ?: 0'} THEN to: 'sql:CALL book(:#coupon)'",
+        "setBody: {simple: \"1${header.coupon == null ? '0' : header.coupon}\"} THEN to: 'sql:CALL book(:#${body})'",
+        "setBody: {simple: '1${optional(${header.coupon.trim()})}'} THEN to: 'sql:CALL book(:#${body})'",
+        "setHeader: {name: coupon_id, constant: 1} THEN to: 'sql:CALL book(:#${header.coupon_id.trim()})'",
+        "to: 'sql:SELECT 5?outputType=SelectOne&outputHeader=coupon' THEN to: 'sql:CALL book(:#coupon)'"
+      })
+  void aHeaderThatIsNullMayBeTestedLoggedReplacedOrRemoved(String steps) {
+    assertThat(outcome(CURRENT, COUPON + steps)).isEqualTo("applied");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "setBody: {simple: '/a/${header.coupon}/b'}",
+        "setBody: {simple: '/a/${header.Coupon.trim()}/b'}",
+        "setBody: {simple: '/a/${headers[coupon]}/b'}",
+        "setBody: {simple: '/a/${in.header.coupon}/b'}",
+        "setBody: {simple: '/a/${headerAs(coupon,String)}/b'}",
+        "setBody: {simple: '/a/${trim(${headers[coupon]})}/b'}",
+        "setBody: {simple: '/a/${date:now:yyyy}${header.coupon} ?: ${header.other}'}",
+        "setBody: {simple: \"/a/${body[none] == null ? header.coupon : 'c'}/b\"}",
+        "setBody: {constant: coupon} THEN setBody: {simple: '/a/${header.${body}}/b'}",
+        "setBody: {simple: '${headers}'}",
+        "setBody: {method: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}}",
+        "bean: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}",
+        "to: 'class:java.lang.StringBuilder?method=toString'"
+      })
+  void whatIsBuiltFromAHeaderThatIsNullReachesNoStatement(String step) {
+    assertThat(
+            outcome(CURRENT, COUPON + step + " THEN removeHeader: coupon THEN to: 'sql:SELECT 1'"))
+        .contains("The statement was not run, because ${body[coupon]} is missing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "to: 'LOOKUP&outputHeader=vat' THEN to: 'sql:CALL book(:#vat)'",
+        "to: 'LOOKUP&outputHeader=vat' THEN to: 'sql:CALL book(:#${header.vat})'",
+        "to: {uri: 'LOOKUP', variableReceive: vat} THEN to: 'sql:CALL book(:#vat)'",
+        "to: {uri: 'LOOKUP', variableReceive: vat} THEN to: 'sql:CALL book(:#${variable.vat})'",
+        "enrich: {expression: {constant: 'LOOKUP'}, variableReceive: vat} THEN to: 'sql:CALL book(:#${variable.vat})'",
+        "to: 'LOOKUP' THEN to: 'sql:CALL book(:#${body})'",
+        "to: 'LOOKUP' THEN setHeader: {name: vat, simple: '${body}'} THEN to: 'sql:CALL book(:#vat)'"
+      })
+  void aRowsNullIsAValueButNoRowIsAbsent(String steps) {
+    String lookup = "sql:SELECT CAST(NULL AS int) WHERE %s?outputType=SelectOne";
+    String withRow = steps.replace("LOOKUP", lookup.formatted(true));
+    String withoutRow = steps.replace("LOOKUP", lookup.formatted(false));
+
+    assertThat(outcome(CURRENT, withRow)).isEqualTo("applied");
+    assertThat(outcome(CURRENT, withoutRow)).containsAnyOf("is null", "Cannot find key");
+    assertThat(outcome(CURRENT, withRow + " THEN " + withoutRow)).contains("is null");
+  }
+
+  @Test
+  void aMeterThatFailsDoesNotFailTheMessage() {
+    assertThat(outcome(CURRENT, "to: 'micrometer:counter:lines?increment=${body[lines][7]}'"))
+        .isEqualTo("applied");
   }
 
   @ParameterizedTest

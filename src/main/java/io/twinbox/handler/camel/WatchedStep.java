@@ -26,7 +26,7 @@ public final class WatchedStep extends DelegateAsyncProcessor {
     this.watcher = watcher;
   }
 
-  public static Processor before(Processor step, Processor action) {
+  public static WatchedStep before(Processor step, Processor action) {
     return new WatchedStep(
         step,
         exchange -> {

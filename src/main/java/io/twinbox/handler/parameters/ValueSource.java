@@ -55,9 +55,14 @@ final class ValueSource {
 
   Object value(Exchange exchange, Object body) {
     if (!name.startsWith("$")) {
-      return body instanceof Map<?, ?> fields && fields.containsKey(name)
-          ? fields.get(name)
-          : headerOrVariable(exchange, body);
+      if (!(body instanceof Map<?, ?> fields && fields.containsKey(name))) {
+        return headerOrVariable(exchange, body);
+      }
+      // A `jdbc` step passes the headers in place of the body.
+      if (fields.get(name) == null && body == exchange.getMessage().getHeaders()) {
+        Absent.inHeaders(name, exchange).forEach(header -> require(header, exchange));
+      }
+      return fields.get(name);
     }
     if (root == null) {
       return requiresFields(exchange) ? evaluateRequired(exchange, body) : evaluate(exchange, body);
@@ -75,10 +80,16 @@ final class ValueSource {
         return evaluate(exchange, body);
       }
     }
-    if (isMissing && requiresFields(exchange)) {
-      throw new Absent(name, Absent.Reason.MISSING).inStatement();
+    if (isMissing) {
+      require(new Absent(name, Absent.Reason.MISSING), exchange);
     }
     return value;
+  }
+
+  private static void require(Absent absent, Exchange exchange) {
+    if (requiresFields(exchange) && !absent.isNullInSql()) {
+      throw absent.inStatement();
+    }
   }
 
   private static boolean requiresFields(Exchange exchange) {
@@ -88,11 +99,7 @@ final class ValueSource {
   private Object evaluateRequired(Exchange exchange, Object body) {
     List<Absent> found = new ArrayList<>();
     Object value = Absent.collect(found, name, () -> evaluate(exchange, body));
-    for (Absent absent : found) {
-      if (!absent.isNullInSql()) {
-        throw absent.inStatement();
-      }
-    }
+    found.forEach(absent -> require(absent, exchange));
     return value;
   }
 
@@ -121,7 +128,10 @@ final class ValueSource {
    * query result has replaced the payload.
    */
   private Object headerOrVariable(Exchange exchange, Object body) {
-    if (!SqlHelper.hasParameter(name, exchange, body)) {
+    // Camel removes a variable that becomes null.
+    if (!SqlHelper.hasParameter(name, exchange, body)
+        && !(requiresFields(exchange)
+            && exchange.getProperty(Absent.property("variable." + name)) != null)) {
       throw new IllegalArgumentException(
           "Cannot find key [%s] in the message's body or headers%s"
               .formatted(
@@ -131,11 +141,9 @@ final class ValueSource {
                       : ""));
     }
     Object value = SqlHelper.lookupParameter(name, exchange, body);
-    if (value == null && requiresFields(exchange)) {
-      Absent absent = Absent.storedIn("header." + name, "${header." + name + "}", exchange);
-      if (!absent.isNullInSql()) {
-        throw absent.inStatement();
-      }
+    if (value == null) {
+      String kind = exchange.getMessage().getHeaders().containsKey(name) ? "header." : "variable.";
+      require(Absent.storedIn(kind + name, "${" + kind + name + "}", exchange), exchange);
     }
     for (Object earlier : earlierBodies(exchange)) {
       if (earlier instanceof Map<?, ?> fields

@@ -99,6 +99,9 @@ public final class LookupStep implements Processor {
     }
     String jdbc = binder.prepareQuery(sql, true, exchange);
     List<Object> values = binder.values(sql, jdbc, exchange, exchange.getMessage().getBody());
+    if (values.contains(null)) {
+      RequestSequence.of(exchange).gaps().usedNull();
+    }
     String hash = Hashing.sha256().hashBytes(JSON.writeValueAsBytes(values)).toString();
     String json =
         exchange
@@ -111,11 +114,12 @@ public final class LookupStep implements Processor {
       row.putAll(columns);
       rows.add(row);
     }
+    StepResults.FOUND_ROW.set(!rows.isEmpty());
     Object result = selectsOne ? singleResult(rows) : rows;
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
       exchange.getMessage().setBody(result);
-      RequestSequence.of(exchange).requireBody(true);
+      RequestSequence.of(exchange).gaps().requireBody(true);
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
     }

@@ -2,12 +2,10 @@ package io.twinbox.handler.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.twinbox.config.Edition;
 import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
-import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Texts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +16,6 @@ import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
 import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
-import org.apache.camel.support.ExchangeHelper;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
@@ -53,10 +50,6 @@ public final class RequestSequence {
       "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
           + " client might repeat it, and would not get the header";
 
-  private static final String NO_BODY =
-      "The request was not sent, because its body is missing or null. Fix the data first, or the name if it is"
-          + " misspelt. Only if the request may be skipped, put it into a `filter`";
-
   private static final String OTHER_KEY =
       "The call's outcome is unknown, and it is not repeated: its idempotency key is built from a text with {{, which"
           + " Twinbox 0.9.0 and earlier could replace with a setting. Look at the service, then run call-answer or call-never-made";
@@ -77,6 +70,7 @@ public final class RequestSequence {
 
   private final Lookups.Database database;
   private final Lookups lookups;
+  private final RequestGaps gaps = new RequestGaps();
   private Object payload;
   private boolean mayHaveBeenMade;
   private boolean hasSucceeded;
@@ -84,12 +78,6 @@ public final class RequestSequence {
   private boolean hasRequested;
   private boolean hasSent;
   private boolean hasSetBody;
-
-  /** The first absent value that a step has used. No request is sent after that. */
-  private Absent absent;
-
-  /** Whether the body comes from data. If that is null, Camel would send a GET instead. */
-  private boolean requiresBody;
 
   /** A failure that ends the call, even if the route catches it. */
   private Exception fatal;
@@ -196,31 +184,20 @@ public final class RequestSequence {
       database.partlyDone();
       isSuccessRecorded = true;
     }
-    if (absent != null) {
-      throw abort(absent.inRequest());
-    }
-    boolean lacksBody =
-        sentVariable == null
-            ? requiresBody && exchange.getMessage().getBody() == null
-            : ExchangeHelper.getVariable(exchange, sentVariable) == null;
-    if (lacksBody && Edition.includes(exchange.getContext(), Edition.V0_10)) {
-      throw abort(new IllegalArgumentException(NO_BODY));
+    RuntimeException gap = gaps.beforeRequest(exchange, sentVariable);
+    if (gap != null) {
+      throw abort(gap);
     }
     if (database.isRepeat() && Texts.of(exchange).keyMayDiffer()) {
       throw failLocally(new RetryException(Retry.NEVER, OTHER_KEY));
     }
     throttle.awaitSlot();
     hasRequested = true;
-    requiresBody = false;
     return new Request(exchange, options);
   }
 
-  void withholdRequests(Absent value) {
-    absent = absent == null ? value : absent;
-  }
-
-  void requireBody(boolean isRequired) {
-    requiresBody = isRequired;
+  RequestGaps gaps() {
+    return gaps;
   }
 
   void setBody(Exchange exchange) {

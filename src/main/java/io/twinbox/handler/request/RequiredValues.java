@@ -1,6 +1,5 @@
 package io.twinbox.handler.request;
 
-import static io.twinbox.handler.template.Absent.Reason.MISSING;
 import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
 
 import io.twinbox.config.Edition;
@@ -13,28 +12,26 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
-import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.SplitDefinition;
-import org.apache.camel.model.ToDefinition;
 import org.apache.camel.model.language.ExpressionDefinition;
+import org.apache.camel.model.language.SingleInputTypedExpressionDefinition;
 
 /**
- * Keeps {@link Absent} values out of requests, statements and splits. A step that builds a header
- * or a text from such a value does not fail itself, because no request or statement may follow. The
- * next one fails instead. A variable or the body may become null, and is checked when it is used.
+ * Keeps {@link Absent} values out of requests, statements and splits. A header, a variable, a
+ * property or the body may become null, and is checked when it is used. A text or a map that is
+ * built from an absent value cannot be checked later, so the next request or statement fails.
  *
  * <p>Edition 0.9 covers only missing fields in requests.
  */
 public final class RequiredValues {
 
   private static final String SPLIT = "split";
-  private static final Pattern OUTPUT_HEADER = Pattern.compile("[?&]outputHeader=([^&]+)");
+  private static final Set<String> NAMES_ONE_VALUE =
+      Set.of("header", "variable", "exchangeProperty");
 
   private RequiredValues() {}
 
@@ -42,74 +39,90 @@ public final class RequiredValues {
     if (!Edition.includes(camel, ofCall ? Edition.V0_9 : Edition.V0_10)) {
       return;
     }
-    Set<String> results = resultsOf(steps);
     for (ProcessorDefinition<?> step : steps) {
-      Steps.assignments(step)
-          .forEach((name, value) -> watch(camel, value, name, !results.contains(name)));
-      Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY, false));
-      if (step instanceof SplitDefinition split && Edition.includes(camel, Edition.V0_10)) {
-        watch(camel, split.getExpression(), SPLIT, false);
+      Steps.assignments(step).forEach((name, value) -> watch(camel, value, name));
+      Steps.body(step).forEach(body -> watch(camel, body, Assignments.BODY));
+      if (step instanceof SplitDefinition split) {
+        watch(camel, split.getExpression(), SPLIT);
       }
     }
   }
 
-  /** Returns the variables and headers that get the result of a statement or a request. */
-  private static Set<String> resultsOf(List<ProcessorDefinition<?>> steps) {
-    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    for (ProcessorDefinition<?> step : steps) {
-      if (step instanceof ToDefinition to) {
-        names.add("variable." + to.getVariableReceive());
-        OUTPUT_HEADER
-            .matcher(to.getEndpointUri())
-            .results()
-            .forEach(it -> names.add("header." + it.group(1)));
-      } else if (step instanceof EnrichDefinition enrich) {
-        names.add("variable." + enrich.getVariableReceive());
-      }
+  private static void watch(CamelContext camel, ExpressionDefinition value, String target) {
+    if (value == null || value.getLanguage().equals("constant")) {
+      return;
     }
-    return names;
-  }
-
-  private static void watch(
-      CamelContext camel, ExpressionDefinition value, String target, boolean keepsReason) {
-    if (value != null && !value.getLanguage().equals("constant")) {
-      String source = Steps.asSimple(value).orElse("${…}");
-      Steps.decorate(
-          camel,
-          value,
-          original ->
-              Texts.wrap(
-                  original, exchange -> evaluate(original, source, target, keepsReason, exchange)));
-    }
+    String source = Steps.asSimple(value).orElse("${…}");
+    Steps.decorate(
+        camel,
+        value,
+        original ->
+            Texts.wrap(original, exchange -> evaluate(original, value, source, target, exchange)));
   }
 
   private static Object evaluate(
-      Expression original, String source, String target, boolean keepsReason, Exchange exchange) {
+      Expression original,
+      ExpressionDefinition written,
+      String source,
+      String target,
+      Exchange exchange) {
     List<Absent> found = new ArrayList<>();
     Object value = Absent.collect(found, source, () -> original.evaluate(exchange, Object.class));
+    String language = written.getLanguage();
+    if (value == null && NAMES_ONE_VALUE.contains(language)) {
+      found = List.of(Absent.storedIn(language + "." + Steps.text(written), source, exchange));
+    } else if (!language.equals("simple") && !NAMES_ONE_VALUE.contains(language)) {
+      found.addAll(Absent.inHeaders(headersReadBy(written), exchange));
+    }
+    Absent worst = found.stream().max(Comparator.comparing(Absent::reason)).orElse(null);
+    check(value, worst, source, target, exchange);
+    return value;
+  }
+
+  /** XPath and tokenize name the headers that they read. Java code can read any of them. */
+  private static String headersReadBy(ExpressionDefinition value) {
+    return value instanceof SingleInputTypedExpressionDefinition query
+        ? query.getSource() + " " + Steps.text(query)
+        : Absent.ALL_HEADERS;
+  }
+
+  private static void check(
+      Object value, Absent absent, String source, String target, Exchange exchange) {
     RequestSequence call = RequestSequence.of(exchange);
     boolean coversAll = Edition.includes(exchange.getContext(), Edition.V0_10);
-    Absent worst = found.stream().max(Comparator.comparing(Absent::reason)).orElse(null);
-    if (call != null && target.equals(Assignments.BODY)) {
-      call.requireBody(!source.equals("${null}"));
+    if (target.equals(Assignments.BODY)) {
+      exchange.removeProperty(Absent.property(target));
+      if (call != null) {
+        call.gaps().requireBody(!source.equals("${null}"));
+      }
     }
     if (target.equals(SPLIT)) {
-      requireList(value, worst, source);
-      return value;
+      if (coversAll) {
+        requireList(value, absent, source);
+      } else if (call != null && absent != null && absent.reason() != OPTIONAL) {
+        call.gaps().usedNull();
+      }
+    } else if (value == null) {
+      // Many kinds of step can set the body to null, so its reason could become outdated.
+      if (!target.equals(Assignments.BODY) && (coversAll || call != null)) {
+        absent.storeIn(target, exchange);
+      }
+      if (call != null && !coversAll) {
+        call.gaps().stored(absent);
+      }
+    } else if (absent != null) {
+      use(absent, exchange);
     }
-    // Record why the value is null, unless another kind of step may replace it with its own null.
-    if (coversAll && value == null && keepsReason) {
-      worst.storeIn(target, exchange);
+  }
+
+  /** Makes the next request or statement fail, unless the value may be absent there. */
+  static void use(Absent absent, Exchange exchange) {
+    RequestSequence call = RequestSequence.of(exchange);
+    if (call != null) {
+      call.gaps().used(absent, exchange);
+    } else if (Edition.includes(exchange.getContext(), Edition.V0_10) && !absent.isNullInSql()) {
+      absent.withholdStatements(exchange);
     }
-    if (worst == null || (coversAll && value == null && !target.startsWith("header."))) {
-      return value;
-    }
-    if (call != null && (coversAll ? worst.reason() != OPTIONAL : worst.reason() == MISSING)) {
-      call.withholdRequests(worst);
-    } else if (call == null && coversAll && !worst.isNullInSql()) {
-      worst.withholdStatements(exchange);
-    }
-    return value;
   }
 
   private static void requireList(Object list, Absent absent, String source) {

@@ -1,8 +1,11 @@
 package io.twinbox.handler.template;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 
 /**
@@ -23,7 +26,13 @@ public record Absent(String source, Reason reason) {
     MISSING
   }
 
+  public static final String ALL_HEADERS = "${headers}";
+
   private static final String PROPERTY = "twinboxAbsent ";
+
+  /** Matches a header's name, all headers, or a header whose name is computed. */
+  private static final String READS_HEADER =
+      "(?i)(?<![\\w-])%s(?![\\w-])|header\\w*\\W{0,2}(}|\\$\\{)";
 
   /** Camel evaluates a function's arguments itself, so only the thread can carry this list. */
   private static final ThreadLocal<List<Absent>> FOUND = new ThreadLocal<>();
@@ -72,16 +81,39 @@ public record Absent(String source, Reason reason) {
 
   /** Records why a variable, a property or a header is null, for the steps that read it later. */
   public void storeIn(String variable, Exchange exchange) {
-    exchange.setProperty(PROPERTY + variable.toLowerCase(Locale.ROOT), this);
+    exchange.setProperty(property(variable), this);
+  }
+
+  /** Returns the exchange property that says why a variable, such as "variable.total", is null. */
+  public static String property(String variable) {
+    return PROPERTY + variable.toLowerCase(Locale.ROOT);
   }
 
   /** Returns why a variable, such as "variable.total", is null. */
   public static Absent storedIn(String variable, String source, Exchange exchange) {
     // The handler gets no response if the call has made no request.
-    return exchange.getProperty(PROPERTY + variable.toLowerCase(Locale.ROOT))
-            instanceof Absent stored
+    return exchange.getProperty(property(variable)) instanceof Absent stored
         ? stored
         : new Absent(source, variable.equals("variable.response") ? Reason.NULL : Reason.UNKNOWN);
+  }
+
+  /**
+   * Returns the headers that a step has set to an absent value, and that are still null.
+   *
+   * @param reader a text that has to name the header, or {@link #ALL_HEADERS}
+   */
+  public static List<Absent> inHeaders(String reader, Exchange exchange) {
+    List<Absent> found = new ArrayList<>();
+    for (Map.Entry<String, Object> header : exchange.getMessage().getHeaders().entrySet()) {
+      if (header.getValue() == null
+          && exchange.getProperty(property("header." + header.getKey())) instanceof Absent stored
+          && Pattern.compile(READS_HEADER.formatted(Pattern.quote(header.getKey())))
+              .matcher(reader)
+              .find()) {
+        found.add(stored);
+      }
+    }
+    return found;
   }
 
   /** Returns whether the value may enter a statement, in which an explicit null is a value. */

@@ -7,6 +7,7 @@ import io.twinbox.handler.template.Piece.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
@@ -36,6 +37,9 @@ public final class Template extends ExpressionAdapter {
    */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(sys)?env[.:]");
 
+  /** Matches a function that reads a header itself, and not through a nested function. */
+  private static final Pattern HEADER = Pattern.compile("\\$\\{[^{}]*\\bheader");
+
   private static final Pattern ENCODER =
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
@@ -50,9 +54,21 @@ public final class Template extends ExpressionAdapter {
       Field field) {
 
     void reportAbsentField(Exchange exchange) {
-      Absent absent = field == null || !Absent.areCollected() ? null : field.absence(exchange);
-      if (absent != null) {
-        absent.report();
+      if (!Absent.areCollected() || isLiteral) {
+        return;
+      }
+      if (field != null) {
+        Optional.ofNullable(field.absence(exchange)).ifPresent(Absent::report);
+      } else if (source.contains(" ?")) {
+        // A condition or a default has used a null header only if its result is null too.
+        List<Absent> headers = Absent.inHeaders(source, exchange);
+        if (!headers.isEmpty()
+            && !Absent.isIntended(source)
+            && Absent.allowedIn(() -> expression.evaluate(exchange, Object.class)) == null) {
+          headers.forEach(Absent::report);
+        }
+      } else if (HEADER.matcher(source).lookingAt()) {
+        Absent.inHeaders(source, exchange).forEach(Absent::report);
       }
     }
 

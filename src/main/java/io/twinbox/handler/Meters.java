@@ -1,0 +1,55 @@
+package io.twinbox.handler;
+
+import static io.twinbox.errors.StartupException.require;
+
+import io.micrometer.core.instrument.Meter;
+import io.twinbox.handler.camel.Steps;
+import org.apache.camel.component.micrometer.MicrometerEndpoint;
+import org.apache.camel.model.ProcessorDefinition;
+
+/** Checks and configures the `micrometer` steps of handlers, calls and added steps. */
+final class Meters {
+
+  /** Matches the headers that give a meter its value. */
+  static final String HEADERS =
+      "CamelMetrics(CounterIncrement|CounterDecrement|HistogramValue|TimerAction)";
+
+  /** Turns a tag into a text, which is empty if the value is null. Camel would throw. */
+  private static final String AS_TEXT = "${empty(string)}";
+
+  private Meters() {}
+
+  static void prepare(ProcessorDefinition<?> step, MicrometerEndpoint meter) {
+    require(
+        meter.getMetricsName().matches("[\\w.-]+"),
+        step,
+        "a meter needs a fixed name of letters, digits, dots, - and _",
+        "Put what varies into a tag: `micrometer:counter:shop.orders?tags.type=${header.type}`.");
+    require(
+        !meter.getMetricsName().matches("(twinbox|camel|jvm|process|hikaricp)[._-].*"),
+        step,
+        "a meter needs a name that Twinbox does not use",
+        "Write, for example, `micrometer:counter:shop.orders`.");
+    require(
+        hasValue(meter)
+            || Steps.sequence(step).stream()
+                .flatMap(other -> Steps.headers(other).stream())
+                .anyMatch(header -> header.getName().matches(HEADERS)),
+        step,
+        "this meter would record nothing",
+        "Use a counter, a timer with `action=start` or `action=stop`, or a summary with a `value`.");
+    if (meter.getTags() != null) {
+      meter
+          .getTags()
+          .replaceAll(
+              (name, tag) -> !tag.endsWith("}") || tag.endsWith(AS_TEXT) ? tag : tag + AS_TEXT);
+    }
+  }
+
+  private static boolean hasValue(MicrometerEndpoint meter) {
+    return meter.getMetricsType() == Meter.Type.COUNTER
+        || (meter.getMetricsType() == Meter.Type.TIMER
+            ? String.valueOf(meter.getAction()).matches("(?i)start|stop")
+            : meter.getValue() != null);
+  }
+}

@@ -1,0 +1,92 @@
+package io.twinbox.handler.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.twinbox.config.Edition;
+import io.twinbox.local.provider.LocalProvider;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a call may keep a missing field as null, as long as no request uses it. */
+class NullHeadersTest extends CallRouteFixture {
+
+  private static final String PARSE =
+      """
+      - unmarshal: {json: {}}
+      - setHeader: {name: coupon, simple: "${body[coupon]}"}
+      - setVariable: {name: code, simple: "${body[coupon]}"}
+      """;
+
+  private static final String REMOVE = "- removeHeader: coupon\n";
+
+  @BeforeEach
+  void acceptEverything() {
+    rows = "[]";
+    provider.answerWith(request -> new LocalProvider.Answer(200, "{}"));
+  }
+
+  private void inEachEdition(Runnable test) {
+    for (String edition : new String[] {Edition.V0_9, Edition.V0_10}) {
+      camel.getGlobalOptions().put(Edition.SETTING, edition);
+      test.run();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "- log: ${header.coupon} ${variable.code}\n" + REMOVE,
+        "- filter: {simple: '${header.coupon} == null', steps: [setHeader: {name: coupon, constant: none}]}\n",
+        "- setHeader: {name: coupon, simple: \"${header.coupon} ?: 'none'\"}\n",
+        "- setHeader: {name: coupon, simple: '${optional(${header.coupon})}'}\n",
+        "- to: sql:SELECT 1?outputHeader=X-Token\n- removeHeaders: {pattern: '*'}\n"
+      })
+  void aRequestIsSentOnceTheHeaderIsReplacedOrRemoved(String steps) {
+    inEachEdition(() -> call(PARSE + steps + CHARGE, Map.of()));
+
+    assertThat(provider.requests()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        CHARGE,
+        "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
+            + CHARGE,
+        REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
+        REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
+        "- setHeader: {name: CamelHttpPath, simple: '/a/${header.coupon}/b'}\n" + REMOVE + CHARGE,
+        "- setBody: {simple: '${map(a, ${headerAs(coupon,String)})}'}\n" + REMOVE + CHARGE,
+        REMOVE + "- setBody: {simple: 'a=${variable.code.trim()}'}\n" + CHARGE,
+        REMOVE + "- setBody: {variable: code}\n" + CHARGE,
+        REMOVE + "- to: {uri: PROVIDER/charges, variableSend: code}",
+        REMOVE + "- toD: PROVIDER/a/${variable.code}/b",
+        REMOVE + "- split: {variable: code, steps: [log: a]}\n" + CHARGE,
+        "- to: {uri: 'sql:SELECT :#coupon', variableReceive: a}\n" + REMOVE + CHARGE
+      })
+  void noRequestIsSentIfTheNullIsUsed(String steps) {
+    inEachEdition(
+        () -> assertThat(failure(PARSE + steps)).hasMessageMatching(".* is (missing|null).*"));
+
+    assertThat(provider.requests()).isEmpty();
+  }
+
+  @Test
+  void aRowsNullMayEnterAnotherLookupButNoRequest() {
+    camel.getGlobalOptions().put(Edition.SETTING, Edition.V0_10);
+    rows = "[{\"vat\": null}]";
+    String lookups =
+        """
+        - to: {uri: "sql:SELECT vat FROM customer?outputType=SelectOne", variableReceive: vat}
+        - to: {uri: "sql:SELECT :#vat", variableReceive: rate}
+        """;
+
+    assertThat(failure(lookups + "- setBody: {simple: 'vat=${variable.vat}'}\n" + CHARGE))
+        .hasMessageContaining("${variable.vat} is null");
+    call(lookups + CHARGE, Map.of());
+    assertThat(provider.requests()).hasSize(1);
+  }
+}
