@@ -2,72 +2,100 @@ package io.twinbox.handler;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.base.Throwables;
+import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
-import io.twinbox.errors.Finding;
 import io.twinbox.handler.camel.WatchedStep;
+import io.twinbox.handler.template.Absent;
 import java.util.List;
 import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
-import org.apache.camel.model.SetHeaderDefinition;
 
 /**
- * Keeps an added step's variables from all other steps. Otherwise, one could replace a variable of
- * Twinbox, or reach the handler only on a message's first attempt.
+ * Gives an added step its own view of the exchange. Only added steps see their variables and
+ * properties. Otherwise, such a value could replace one of Twinbox's, or reach the handler only on
+ * a message's first attempt.
+ *
+ * @param names the variables and properties that the added steps set, such as "variable.start"
  */
-final class AddedStep implements WatchedStep.Watcher {
+record AddedStep(String route, List<String> names) implements WatchedStep.Watcher {
 
-  private final String route;
-  private final List<String> variables;
-  private final boolean onlyObserves;
-  private final RateLimiter warnings = RateLimiter.create(1 / 60.0);
+  /** An earlier failure as Twinbox logs it, which is without secrets and values of the payload. */
+  private static final class Described extends Exception {
+    private final String type;
 
-  /** If the step only observes, a failure is logged, and the route continues. */
-  AddedStep(String route, List<String> variables, boolean onlyObserves) {
-    this.route = route;
-    this.variables = variables;
-    this.onlyObserves = onlyObserves;
+    Described(Exception failure, Secrets secrets) {
+      super(secrets.hide(Causes.describe(failure)));
+      type = Throwables.getRootCause(failure).getClass().getName();
+      setStackTrace(Throwables.getRootCause(failure).getStackTrace());
+    }
+
+    @Override
+    @SuppressWarnings("OverrideThrowableToString") // ${exception} names the original class.
+    public String toString() {
+      return type + ": " + getMessage();
+    }
   }
 
   @Override
   public Runnable before(Exchange exchange) {
-    swapVariables(exchange);
+    Exception caught = exchange.getProperty(Exchange.EXCEPTION_CAUGHT, Exception.class);
+    if (caught != null) {
+      exchange.setProperty(
+          Exchange.EXCEPTION_CAUGHT, new Described(caught, Secrets.of(exchange.getContext())));
+    }
+    swap(exchange);
     return () -> {
-      swapVariables(exchange);
-      if (onlyObserves && exchange.isFailed()) {
-        Object place = exchange.removeProperty(Causes.FAILED_STEP);
-        if (warnings.tryAcquire()) {
-          EditableRoute.log.warn(
-              "The added step at {} failed, and was skipped: {}",
-              place,
-              Causes.describe(exchange.getException()));
+      swap(exchange);
+      exchange.setProperty(Exchange.EXCEPTION_CAUGHT, caught);
+    };
+  }
+
+  private void swap(Exchange exchange) {
+    for (String name : names) {
+      String own = name.substring(name.indexOf('.') + 1);
+      if (name.startsWith("variable.")) {
+        Object hidden = exchange.getVariable(route + "/" + own);
+        exchange.setVariable(route + "/" + own, exchange.getVariable(own));
+        exchange.setVariable(own, hidden);
+      } else {
+        swapProperty(own, exchange);
+      }
+      swapProperty(Absent.property(name), exchange);
+    }
+  }
+
+  private void swapProperty(String name, Exchange exchange) {
+    Object hidden = exchange.getProperty(route + "/" + name);
+    exchange.setProperty(route + "/" + name, exchange.getProperty(name));
+    exchange.setProperty(name, hidden);
+  }
+
+  /** Fails the batch, rather than publish it without an attribute, or have Pub/Sub reject it. */
+  static Processor requireAttributes(Processor step, List<String> attributes) {
+    return exchange -> {
+      step.process(exchange);
+      for (String name : attributes) {
+        String value = exchange.getMessage().getHeader(name, String.class);
+        if (!exchange.isFailed() && (value == null || value.getBytes(UTF_8).length > 1024)) {
+          throw new IllegalArgumentException(
+              "the attribute `%s` is null, or longer than 1,024 bytes".formatted(name));
         }
-        exchange.setException(null);
       }
     };
   }
 
-  private void swapVariables(Exchange exchange) {
-    for (String name : variables) {
-      Object hidden = exchange.getVariable(route + "/" + name);
-      exchange.setVariable(route + "/" + name, exchange.getVariable(name));
-      exchange.setVariable(name, hidden);
-    }
-  }
-
-  /** Fails the batch, rather than publish it without the attribute, or have Pub/Sub reject it. */
-  static Processor requireAttribute(Processor step, SetHeaderDefinition header) {
-    return exchange -> {
-      step.process(exchange);
-      String value = exchange.getMessage().getHeader(header.getName(), String.class);
-      if (!exchange.isFailed() && (value == null || value.getBytes(UTF_8).length > 1024)) {
-        throw new IllegalArgumentException(
-            Finding.at(
-                    header,
-                    "the attribute `%s` is null, or longer than 1,024 bytes"
-                        .formatted(header.getName()),
-                    "Correct the step.")
-                .toString());
+  /** Names the step that keeps a batch from being published, as no stored message would. */
+  static Runnable explainInPublish(Exchange exchange) {
+    return () -> {
+      if (exchange.isFailed()) {
+        exchange.setException(
+            new IllegalArgumentException(
+                "%s: %s. No event is published until you correct this step. %s"
+                    .formatted(
+                        exchange.removeProperty(Causes.FAILED_STEP),
+                        Causes.withoutAdvice(exchange.getException()),
+                        AddedExpressions.ATTRIBUTE_OF_EVENT)));
       }
     };
   }

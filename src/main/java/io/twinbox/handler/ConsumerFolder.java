@@ -3,6 +3,7 @@ package io.twinbox.handler;
 import static io.twinbox.errors.StartupException.throwIfAny;
 
 import io.twinbox.config.Edition;
+import io.twinbox.config.SecretNames;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.files.Folders;
@@ -38,9 +39,10 @@ import org.springframework.core.env.Environment;
  */
 public final class ConsumerFolder {
 
-  private static final Pattern SECRET =
+  /** Matches a placeholder. Group 1 is set if it stands in an option for a secret. */
+  private static final Pattern PLACEHOLDER =
       Pattern.compile(
-          "(?:RAW[({]|(?:Secret|Password|ClientId|Username)[=:][\\s\"']*)\\{\\{([\\w.-]+)}}");
+          "(RAW[({]|(?:Secret|Password|ClientId|Username)[=:][\\s\"']*)?\\{\\{([\\w.-]+)}}");
 
   private final CamelContext camel;
   private final Path dir;
@@ -169,11 +171,12 @@ public final class ConsumerFolder {
     }
   }
 
-  /** Fills in missing passwords with dummies, so that the call route can be checked and tested. */
+  /** Fills in missing secrets with dummies, so that the call route can be checked and tested. */
   public void standInForSecrets() {
     callRoutes().stream()
-        .flatMap(file -> SECRET.matcher(file.text()).results())
-        .map(use -> use.group(1))
+        .flatMap(file -> PLACEHOLDER.matcher(file.text()).results())
+        .filter(use -> use.group(1) != null || SecretNames.isSecretSetting(use.group(2)))
+        .map(use -> use.group(2))
         .filter(name -> camel.getPropertiesComponent().resolveProperty(name).isEmpty())
         .forEach(name -> camel.getPropertiesComponent().addOverrideProperty(name, name));
   }
@@ -207,13 +210,17 @@ public final class ConsumerFolder {
             Finding.at(route.getInput(), problem.formatted(route.getId()), "Choose another id."));
       }
     }
+    if (apply != null) {
+      try {
+        warnings.addAll(apply.guard(dataSource, database));
+        statements.addAll(apply.statements);
+      } catch (StartupException e) {
+        mistakes.addAll(e.findings());
+      }
+    }
     // If loading fails, report the other route files' warnings too, as they may show the cause.
     (mistakes.isEmpty() ? warnings : mistakes).addAll(0, further.mistakes);
     throwIfAny(mistakes);
-    if (apply != null) {
-      warnings.addAll(apply.guard(dataSource, database));
-      statements.addAll(apply.statements);
-    }
     warnings.addAll(further.unused(all(ReachableRoutes::files), all(ReachableRoutes::routes)));
     return warnings;
   }

@@ -2,19 +2,23 @@ package io.twinbox.handler;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.RouteSource;
+import io.twinbox.handler.camel.Steps;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.camel.model.ProcessorDefinition;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -33,13 +37,26 @@ final class CopiedYaml {
 
   /** Keys that only some notations of a step have. Editors such as Kaoto rewrite the notation. */
   private static final String NOTATION =
-      "uri|parameters|expression|name|query|projectId|destinationName";
+      "uri|parameters|expression|name|query|queryString|projectId|destinationName";
 
   private static final Set<String> ADDABLE =
       RouteFile.words(
           """
-      choice constant description disabled expression filter header id log logName loggingLevel message name note
-      otherwise parameters setHeader setVariable simple steps to trim uri when""");
+      choice constant description disabled exchangeProperty expression filter header headers id log logName
+      loggingLevel message name note otherwise parameters resultType setHeader setHeaders setProperty setVariable
+      setVariables simple step steps to trim uri variable variableReceive variables when""");
+
+  /** What to write in place of the steps that people try most often. */
+  private static final Map<String, String> INSTEAD =
+      Map.of(
+          "toD|wireTap|enrich|recipientList",
+          "Write `to`. A meter's options and a statement's parameters can contain ${…} there too.",
+          "doTry|onException",
+          "Add the inner steps alone. If a step that only observes fails, the route continues anyway.",
+          "unmarshal|convertBodyTo|setBody|transform|split",
+          "Read an attribute, as in ${header.type}, or move the steps into the handler.",
+          "remove(Header|Variable|Propert)\\w*",
+          "Leave it out. Only added steps see a value that `setVariable` or `setProperty` sets.");
 
   private static final String RESTORE =
       "Restore it, and only add steps between the original ones. " + AddedStepCheck.OTHER_WAYS;
@@ -50,6 +67,7 @@ final class CopiedYaml {
   private final Predicate<String> isOriginal;
   private final Map<String, Original> originals = new LinkedHashMap<>();
   private final List<Node> added = new ArrayList<>();
+  private final List<Finding> mistakes = new ArrayList<>();
 
   private CopiedYaml(RouteSource source, Predicate<String> isOriginal) {
     this.source = source;
@@ -74,32 +92,54 @@ final class CopiedYaml {
     return original.text().replaceFirst(" from:\\R", "$0" + note.toString().indent(6));
   }
 
-  /** Returns the ids of a copy's original steps. Throws if the copy does more than add steps. */
-  static Set<String> validate(RouteSource source) {
-    MatchResult note = CHECKSUMS.matcher(source.text()).results().findFirst().orElseThrow();
+  /** Returns the ids of a copy's original steps. Anything but an added step is a mistake. */
+  static Set<String> validate(RouteSource source, List<Finding> mistakes) {
+    // A comment may mention the note too, and a formatter may have quoted and wrapped it.
+    String note =
+        Stream.concat(scalars(source.root()), Stream.of(source.text()))
+            .flatMap(text -> CHECKSUMS.matcher(text).results().map(list -> list.group(1)))
+            .max(Comparator.comparing(list -> CharMatcher.is('=').countIn(list)))
+            .orElseThrow();
     Map<String, String> checksums =
-        Splitter.onPattern("\\s+")
-            .omitEmptyStrings()
-            .withKeyValueSeparator('=')
-            .split(note.group(1));
+        Splitter.onPattern("\\s+").omitEmptyStrings().withKeyValueSeparator('=').split(note);
+    if (checksums.isEmpty()) {
+      throw new StartupException(
+          source.getLocation(),
+          1,
+          "the note that lists the original steps is missing",
+          "Make a new copy with `twinbox edit-route`, and add your steps to it.");
+    }
     CopiedYaml copy = new CopiedYaml(source, checksums::containsKey);
     copy.added.forEach(copy::requireAddable);
+    mistakes.addAll(copy.mistakes);
+    int noteLine = Finding.line(source.text(), source.text().lastIndexOf("twinbox-copy"));
     checksums.forEach(
         (id, checksum) -> {
           Original step = copy.originals.get(id);
-          if (step == null) {
-            throw new StartupException(
-                source.getLocation(),
-                Finding.line(source.text(), note.start()),
-                "the original step `%s` is missing".formatted(id),
-                RESTORE);
-          }
-          if (!step.checksum.equals(checksum)) {
-            throw copy.refusal(
-                step.node, "the original step `%s` was changed or moved".formatted(id), RESTORE);
+          if (step == null || !step.checksum.equals(checksum)) {
+            mistakes.add(
+                new Finding(
+                    source.getLocation(),
+                    step == null ? noteLine : RouteSource.line(step.node),
+                    "the original step `%s` %s"
+                        .formatted(id, step == null ? "is missing" : "was changed or moved"),
+                    RESTORE));
           }
         });
     return checksums.keySet();
+  }
+
+  /** Returns false for a step that {@link #validate} has refused because of its kind. */
+  static boolean isAddable(ProcessorDefinition<?> step) {
+    return ADDABLE.contains(step.getShortName())
+        && Steps.expressions(step).stream().allMatch(value -> Steps.asSimple(value).isPresent());
+  }
+
+  private static Stream<String> scalars(Node node) {
+    return Stream.concat(
+        Stream.of(text(node)),
+        Stream.concat(elements(node).stream(), entries(node).stream().map(NodeTuple::getValueNode))
+            .flatMap(CopiedYaml::scalars));
   }
 
   private void readSteps(Node steps, String parent) {
@@ -111,7 +151,7 @@ final class CopiedYaml {
         readOriginal(entries(step).get(0), parent + "/" + previous);
         previous = id;
       } else if (previous.equals("apply-transaction")) {
-        throw refusal(
+        refuse(
             step,
             "Camel would run this step before the handler, and not after the commit",
             "Move it into the steps of `apply-once`.");
@@ -155,28 +195,32 @@ final class CopiedYaml {
       Node value = entry.getValueNode();
       String id = text(field(value, "id"));
       if (isOriginal.test(id)) {
-        throw refusal(
+        refuse(
             node,
             "the original step `%s` is repeated, or is part of an added step".formatted(id),
             RESTORE);
       } else if (!ADDABLE.contains(key)) {
-        throw refusal(
+        refuse(
             entry.getKeyNode(),
             "`%s` cannot be added to a built-in route".formatted(key),
-            AddedStepCheck.ALLOWED);
-      } else if (key.equals("filter") && elements(field(value, "steps")).isEmpty()) {
-        throw refusal(
+            INSTEAD.keySet().stream()
+                .filter(key::matches)
+                .map(INSTEAD::get)
+                .findAny()
+                .orElse(AddedStepCheck.ALLOWED));
+      } else if (key.matches("filter|step") && elements(field(value, "steps")).isEmpty()) {
+        refuse(
             node,
-            "a `filter` without `steps` would skip the steps after it",
-            AddedStepCheck.OTHER_WAYS);
+            "a `%s` without `steps` would take in the steps after it".formatted(key),
+            "Put your own steps into its `steps`. " + AddedStepCheck.OTHER_WAYS);
       } else if (!key.equals("parameters")) {
         requireAddable(value);
       }
     }
   }
 
-  private StartupException refusal(Node node, String problem, String remedy) {
-    return new StartupException(source.getLocation(), RouteSource.line(node), problem, remedy);
+  private void refuse(Node node, String problem, String remedy) {
+    mistakes.add(new Finding(source.getLocation(), RouteSource.line(node), problem, remedy));
   }
 
   private static Node field(Node node, String key) {

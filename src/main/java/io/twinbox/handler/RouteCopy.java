@@ -9,25 +9,27 @@ import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.request.RequiredValues;
+import io.twinbox.handler.request.StepResults;
+import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.camel.CamelContext;
 import org.apache.camel.NamedNode;
 import org.apache.camel.Processor;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
-import org.apache.camel.model.SetHeaderDefinition;
-import org.apache.camel.model.SetVariableDefinition;
-import org.apache.camel.model.ToDefinition;
 
 /**
  * A folder's copy of a built-in route. Only its added steps run, as a part of the current original.
@@ -45,36 +47,41 @@ public final class RouteCopy {
   private final List<ProcessorDefinition<?>> added;
 
   private final List<ProcessorDefinition<?>> outermost;
-  private final List<String> variables;
+
+  /** The headers, variables and properties that the added steps set, such as "variable.start". */
+  private final List<String> names;
+
+  private final List<Finding> mistakes = new ArrayList<>();
 
   public RouteCopy(CamelContext camel, EditableRoute route, Path dir) {
     this.camel = camel;
     this.route = route;
-    file = ParsedFile.parse(camel, route.fileIn(dir), () -> read(route.fileIn(dir)));
+    try {
+      file = ParsedFile.parse(camel, route.fileIn(dir), () -> read(route.fileIn(dir)));
+    } catch (StartupException e) {
+      // Camel may only have stumbled over something that is refused anyway.
+      throwIfAny(mistakes);
+      throw e;
+    }
     added =
         Steps.of(file.routes()).stream()
             .filter(step -> !originalIds.contains(step.getId()))
             .distinct()
             .toList();
     added.forEach(this::correctLine);
-    if (route == EditableRoute.APPLY) {
+    if (route == EditableRoute.APPLY && mistakes.isEmpty()) {
       // Camel moves the steps before `transacted` into it, but does not update their parent.
       ProcessorDefinition<?> transaction = file.routes().get(0).getOutputs().get(0);
       transaction.getOutputs().forEach(step -> step.setParent(transaction));
     }
     outermost =
         added.stream().filter(step -> originalIds.contains(step.getParent().getId())).toList();
-    variables =
-        added.stream()
-            .filter(SetVariableDefinition.class::isInstance)
-            .map(step -> String.valueOf(((SetVariableDefinition) step).getName()))
-            .distinct()
-            .toList();
+    names = added.stream().flatMap(step -> AddedStepCheck.names(step).stream()).distinct().toList();
   }
 
   private RouteSource read(Path path) {
     RouteSource source = new RouteSource("file", path.toString(), TopicFile.read(path));
-    originalIds.addAll(CopiedYaml.validate(source));
+    originalIds.addAll(CopiedYaml.validate(source, mistakes));
     if (!originalIds.contains(route.id)) {
       throw new StartupException(
           path, 1, "this is not a copy of the route " + route.id, "Name the file after its route.");
@@ -94,41 +101,41 @@ public final class RouteCopy {
     }
   }
 
-  public List<SetHeaderDefinition> attributes() {
-    return added.stream().flatMap(step -> Steps.headers(step).stream()).toList();
+  /** Returns the attributes that the copy adds, each with the step that sets it. */
+  public Map<String, ProcessorDefinition<?>> attributes() {
+    Map<String, ProcessorDefinition<?>> steps = new LinkedHashMap<>();
+    added.forEach(step -> AddedStepCheck.attributes(step).forEach(name -> steps.put(name, step)));
+    return steps;
   }
 
   /** Validates the added steps, like {@link ConsumerFolder#guard}, and returns the warnings. */
   List<Finding> guard(DataSource dataSource, Connection database) {
-    AddedStepCheck limits = new AddedStepCheck(camel, route, Steps.of(file.routes()), variables);
-    List<Finding> mistakes = new ArrayList<>();
+    AddedStepCheck limits = new AddedStepCheck(camel, route, Steps.of(file.routes()), names);
+    List<ProcessorDefinition<?>> allowed = new ArrayList<>();
     for (ProcessorDefinition<?> step : added) {
       try {
-        limits.check(step);
-      } catch (URISyntaxException | RuntimeException e) {
+        if (CopiedYaml.isAddable(step)) {
+          limits.check(step);
+          allowed.add(step);
+        }
+      } catch (IOException | URISyntaxException | RuntimeException e) {
         mistakes.addAll(HandlerGuard.findings(step, e));
       }
     }
     HandlerGuard guard = new HandlerGuard(RouteFile.HANDLE, camel, dataSource, database);
-    if (mistakes.isEmpty()) {
-      // Leave out the meters, which a handler cannot have.
-      List<ProcessorDefinition<?>> steps =
-          added.stream()
-              .filter(step -> AddedStepCheck.isSql(step) || !(step instanceof ToDefinition))
-              .toList();
-      guard.checkSteps(
-          new ReachableRoutes(RouteFile.HANDLE, List.of(file), file.routes()),
-          steps,
-          Set.of(),
-          mistakes);
-    }
+    guard.checkSteps(
+        new ReachableRoutes(RouteFile.HANDLE, List.of(file), file.routes()),
+        allowed,
+        Set.of(),
+        mistakes);
+    mistakes.sort(Comparator.comparing(Finding::line));
     throwIfAny(CamelErrors.withoutSecrets(camel, mistakes));
     if (route == EditableRoute.APPLY) {
       RequiredValues.addTo(
           camel, added.stream().filter(step -> !onlyObserves(step)).toList(), false);
     }
     statements.addAll(guard.statements);
-    return guard.warnings();
+    return Stream.concat(limits.notes.stream().distinct(), guard.warnings().stream()).toList();
   }
 
   /** Has Camel build the added steps without the original, which needs a whole process. */
@@ -186,25 +193,40 @@ public final class RouteCopy {
     if (!(node instanceof ProcessorDefinition<?> step) || !added.contains(step)) {
       return target;
     }
+    List<String> attributes = AddedStepCheck.attributes(step);
     Processor guarded =
-        new GuardedStep(
-            step instanceof SetHeaderDefinition header
-                ? AddedStep.requireAttribute(target, header)
-                : target,
-            route == EditableRoute.APPLY,
-            GuardedSteps.sqlFile(step));
-    // A condition has already swapped the variables for the steps inside it.
-    List<String> swapped = outermost.contains(step) ? variables : List.of();
-    return new WatchedStep(guarded, new AddedStep(route.id, swapped, onlyObserves(step)));
+        StepResults.watch(
+            camel,
+            step,
+            new GuardedStep(
+                attributes.isEmpty() ? target : AddedStep.requireAttributes(target, attributes),
+                route == EditableRoute.APPLY,
+                GuardedSteps.sqlFile(step)));
+    if (onlyObserves(step)) {
+      guarded = new WatchedStep(guarded, new SkippedOnFailure());
+    }
+    // A step around this one has already prepared the exchange for the steps inside it.
+    if (!outermost.contains(step)) {
+      return guarded;
+    }
+    if (route == EditableRoute.PUBLISH) {
+      guarded = new WatchedStep(guarded, AddedStep::explainInPublish);
+    }
+    List<String> own = names.stream().filter(name -> !name.startsWith("header.")).toList();
+    return new WatchedStep(guarded, new AddedStep(route.id, own));
   }
 
   /** Returns whether no statement and no attribute can depend on a step. */
   private boolean onlyObserves(ProcessorDefinition<?> step) {
     List<ProcessorDefinition<?>> inside = Steps.withNested(List.of(step));
-    boolean setsVariable = inside.stream().anyMatch(SetVariableDefinition.class::isInstance);
-    return (setsVariable ? added.subList(added.indexOf(step), added.size()) : inside)
+    boolean setsValue =
+        inside.stream()
+            .flatMap(other -> AddedStepCheck.names(other).stream())
+            .anyMatch(name -> !name.startsWith("header."));
+    return (setsValue ? added.subList(added.indexOf(step), added.size()) : inside)
         .stream()
             .noneMatch(
-                other -> AddedStepCheck.isSql(other) || other instanceof SetHeaderDefinition);
+                other ->
+                    AddedStepCheck.isSql(other) || !AddedStepCheck.attributes(other).isEmpty());
   }
 }

@@ -23,11 +23,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -134,6 +136,8 @@ class AddedStepsTest extends TwinboxTest {
           """
       PUBLISH | 5 | setHeader: {name: region, simple: '${properties:on.purpose}'}
       PUBLISH | 5 | setHeader: {name: purpose, simple: '${variable.run}'}
+      PUBLISH | 5 | setHeaders: {headers: [{name: a, constant: b}, {name: purpose, simple: '${env:NO_SUCH_NAME}'}]}
+      PUBLISH | 5 | step: {id: group, steps: [setHeader: {name: purpose, simple: '${body[purpose]}'}]}
           APPLY   | 2 | to: sql:SELECT on_purpose()?noop=true
       """)
   void aFailingStepWithAnEffectIsRefusedOrKeepsTheEventUntilTheCopyIsDeleted(
@@ -153,6 +157,9 @@ class AddedStepsTest extends TwinboxTest {
         eventually().until(() -> output.toString().substring(logged).contains("purpose"));
         stop(pod);
         assertThat(effects()).isEmpty();
+        assertThat(output.toString().substring(logged))
+            .containsPattern(route.id + ".camel.yaml:\\d+: ")
+            .doesNotContain("unmarshal");
       }
     }
 
@@ -218,6 +225,100 @@ class AddedStepsTest extends TwinboxTest {
 
     assertThat(effects()).containsExactly("paid", "unseen", "unseen");
     assertThat(meters.get("shop.others").tag("kind", "sent").counter().count()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shop-edits.yaml", "utility-edits.yaml"})
+  void ordinaryEditsRunWithoutAFailureAndChangeNoEvent(String file, CapturedOutput output)
+      throws IOException {
+    assumeTrue(LocalBigQuery.MISSING == null);
+    Map<EditableRoute, String> copies = new HashMap<>();
+    OrdinaryCases.in(file)
+        .map(Named::getPayload)
+        .forEach(
+            edit ->
+                copies.put(
+                    edit.route(),
+                    edit.addTo(copies.getOrDefault(edit.route(), edit.route().newCopy()))));
+    for (EditableRoute route : EditableRoute.values()) {
+      write(route, copies.get(route));
+    }
+    jdbc.execute("ALTER TABLE event_audit ADD note text");
+    topicFile(
+        "query.sql",
+        """
+        SELECT id AS event_key, id AS payload, made AS watermark, '{"type": "paid"}' AS attributes
+        FROM (SELECT 'a' AS id, TIMESTAMP '2026-03-01' AS made) WHERE made >= @since AND made < @until""");
+
+    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+      start("produce", "bigquery.emulator.host=" + bigQuery.url(), "shop.region=eu");
+    }
+    String id = put("b", "{\"type\": \"sent\", \"tenant\": \"north\"}", null).toString();
+    start("dispatch,consume", "shop.region=eu");
+    awaitRest();
+    publish("duplicate", Map.of("outbox_id", id, "type", "sent"));
+    awaitRest();
+
+    assertThat(effects()).containsExactly("a", "b");
+    assertThat(count("event_audit")).isPositive();
+    assertThat(output).doesNotContain("was skipped", "Retrying");
+  }
+
+  @Test
+  void aMeterCountsEventsThatLackItsTagInAHandlerAndInACopy() throws IOException {
+    String meter = "to: micrometer:counter:%s?tags.tenant=${header.tenant}";
+    write(
+        CONSUME,
+        CopyEdits.before("consume-attempt", meter.formatted("orders-received"), CONSUME.newCopy()));
+    topicFile(
+        "handle.camel.yaml",
+        "- from:\n    uri: direct:handle\n    steps:\n      - " + meter.formatted("orders.booked"));
+    MeterRegistry meters = start("dispatch,consume").getBean(MeterRegistry.class);
+
+    put("1", "{\"tenant\": \"north\"}", null);
+    put("2");
+    awaitRest();
+
+    for (String name : List.of("orders-received", "orders.booked")) {
+      assertThat(meters.get(name).counters())
+          .extracting(counter -> counter.getId().getTag("tenant") + "=" + counter.count())
+          .containsExactlyInAnyOrder("north=1.0", "=1.0");
+    }
+  }
+
+  @Test
+  void anAddedStepSeesItsOwnPropertiesAndAnErrorWithoutItsValues(CapturedOutput output)
+      throws IOException {
+    topicFile(
+        "handle.camel.yaml",
+        """
+        - from:
+            uri: direct:handle
+            steps:
+              - to: sql:INSERT INTO effect VALUES (coalesce(:#${exchangeProperty.kind}, 'unseen'))?noop=true
+              - setProperty: {name: kind, constant: of-handler}
+              - to: sql:SELECT CAST(CAST(:#${body} AS text) AS int)""");
+    String copy =
+        CopyEdits.before(
+            "apply-handle", "setProperty: {name: kind, constant: own}", APPLY.newCopy());
+    write(
+        APPLY,
+        copy
+            + CopyEdits.step("apply-handle", copy)
+                .sibling("to: sql:INSERT INTO effect VALUES (:#${exchangeProperty.kind})"));
+    write(
+        CONSUME,
+        CONSUME.newCopy()
+            + CopyEdits.step("consume-attempt", CONSUME.newCopy())
+                .sibling("log: {loggingLevel: WARN, message: 'Error: [${exception}]'}"));
+    start("dispatch,consume");
+
+    put("1");
+    put("private");
+    awaitRest();
+
+    assertThat(effects()).containsExactly("own", "unseen");
+    assertThat(output).containsPattern("Error: \\[.*invalid input").doesNotContain("private");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.twinbox.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.twinbox.command.check.ProjectCheck;
 import io.twinbox.config.TopicSettings;
 import io.twinbox.database.SqlResources;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.env.Environment;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which copies of built-in routes are accepted. */
@@ -100,6 +103,32 @@ class RouteCopyTest {
       apply-once      | to: sql:SELECT 1?noop=true                             | outside the step `apply-once`
       apply-handle    | to: sql:SELECT 1                                       | `noop: true`
       apply-handle    | to: sql:SELECT 1?noop=true&outputHeader=amount         | `noop: true`
+      apply-handle    | to: sql:DELETE FROM a RETURNING b                      | `noop: true`
+      consume-attempt | to: log:orders                                         | Write a `log` step
+      consume-attempt | to: log:orders?showBody=false&showAll=true             | Write a `log` step
+      consume-attempt | to: micrometer:counter:${header.type}                  | into a tag
+      consume-attempt | to: micrometer:counter:twinbox-inbox-dead              | Twinbox does not use
+      consume-attempt | log: '${env:PROVIDER_KEY}'                             | is a secret
+      consume-attempt | log: '${uppercase(${sys.db.password})}'                | is a secret
+      consume-attempt | log: '${env.${header.name}}'                           | is not available
+      consume-attempt | log: '${messageHistory}'                               | is not available
+      consume-attempt | log: '${exchangeProperty.failedStep}'                  | is not available
+      consume-attempt | log: '${exchangeProperty.CamelToEndpoint}'             | is not available
+      consume-attempt | log: '${exception.cause.message}'                      | is not available
+      consume-attempt | log: '${header.a == 1 ? exchange.reset() : null}'      | is not available
+      consume-attempt | log: '${${header.function}}'                           | is not available
+      publish-send    | log: '${bodyAs(java.util.List).clear()}'               | is not available
+      publish-send    | log: '${convertTo(${body},java.util.List).clear()}'    | is not available
+      publish-send    | log: '${string:body.remove(0)}'                        | is not available
+      publish-send    | log: '${listRemove(0)}'                                | is not available
+      produce-pages   | log: '${variableAs(pages,java.util.List)}'             | is not available
+      produce-pages   | log: '${distinct(${variable.pages})}'                  | is not available
+      produce-pages   | log: '${variables}'                                    | is not available
+      produce-pages   | to: {uri: 'micrometer:counter:a', variableReceive: run} | cannot have this name
+      consume-attempt | setProperty: {name: CamelRouteStop, constant: true}    | cannot have this name
+      consume-attempt | setHeader: {name: CamelMetricsName, constant: a}       | before the step `publish-send`
+      consume-attempt | setHeaders: {headers: [{name: amount, constant: 1}]}   | before the step `publish-send`
+      consume-attempt | step: {id: group}                                      | without `steps`
       apply-handle    | to: sql:COMMIT?noop=true                               | ends the message's transaction
       """)
   void anAddedStepThatCouldAffectOtherStepsIsRefusedWithItsLine(
@@ -109,6 +138,118 @@ class RouteCopyTest {
 
     assertThat(refusal(route, copy))
         .contains(".camel.yaml:%d: ".formatted(Finding.line(copy, copy.indexOf(step))), problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "log: '${id} ${threadName} ${exception.message} ${env:POD_NAME} ${sys.user.name} ${camelContext.name}'",
+        "log: '${date-with-timezone:now:UTC:HH:mm} ${date:exchangeCreated:HH} ${messageTimestamp}'",
+        "log: '${header.type.toUpperCase()} ${header.type?.substring(0,2)} ${size()} ${headerAs(a,String)}'",
+        "log: \"${header.type == null ? 'none' : header.type} ${${header.a} == 'b' ? 'c' : ${header.d}}\"",
+        "setVariable: {name: a, constant: b}\n- filter: {variable: a, steps: [log: a]}",
+        "setProperty: {name: a, constant: b}\n- setVariable: {name: c, exchangeProperty: a}",
+        "to: micrometer:counter:orders-received"
+      })
+  void anAddedStepMayUseWhatOnlyReads(String step) throws IOException {
+    String copy = CopyEdits.before("consume-attempt", step, EditableRoute.CONSUME.newCopy());
+
+    assertThat(refusal(EditableRoute.CONSUME, copy)).isEmpty();
+  }
+
+  /** AddedExpressions accepts any function that it does not know to write. */
+  @Test
+  void camelHasNoFunctionThatNobodyHasReviewed() throws IOException {
+    String catalog = SqlResources.read("META-INF/org/apache/camel/language/simple/simple.json");
+
+    assertThat(new ObjectMapper().readTree(catalog).get("functions"))
+        .as("Add each new function that writes or prints the body to AddedExpressions.DENIED")
+        .hasSize(152);
+  }
+
+  @Test
+  void everyRefusedStepIsReportedAtOnceWithWhatToWriteInstead() throws IOException {
+    String steps =
+        """
+        wireTap: {uri: log:a}
+        - unmarshal: {json: {}}
+        - log: ${bean:a}
+        - setVariable: {name: a, method: {ref: b}}
+        - to: sql:COMMIT?noop=true""";
+    String copy = CopyEdits.before("apply-handle", steps, EditableRoute.APPLY.newCopy());
+    Files.writeString(
+        EditableRoute.APPLY.fileIn(dir), copy.replace("removeOnFailure: false", "eager: false"));
+    Files.writeString(
+        dir.resolve("handle.camel.yaml"), "- from: {uri: 'direct:handle', steps: [threads: {}]}");
+
+    assertThatThrownBy(() -> new ConsumerFolder(camel, dir).guard(TopicCheck.NO_DATABASE, null))
+        .hasMessageFindingMatch(
+            String.join(
+                ".*\n.*",
+                "`threads`",
+                "`apply-once` was changed.*Restore it",
+                "`wireTap`.*Write `to`",
+                "`unmarshal`.*Read an attribute",
+                "bean:a.*Read a header",
+                "`method`.*You can add",
+                "`COMMIT`.*$"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+      publish-send    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
+      publish-send    | setHeader: {name: a, simple: '${body[payload]}'}     | in query.sql, or with outbox_put
+      publish-read    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
+      publish-send    | setHeader: {name: a, simple: '${variable.run[id]}'}  | always null
+      produce-pages   | log: '${body[total]}'                                | in query.sql, or with outbox_put
+      consume-attempt | log: '${body[total]}'                                | move the step into the handler
+      consume-attempt | log: '${body.size}'                                  | ${body.length}
+      apply-handle    | to: micrometer:summary:a?value=${body[total]}        | move the step into the handler
+      apply-handle    | to: sql:SELECT :#${body[total]}?noop=true            | move the step into the handler
+      """)
+  void aStepThatCanNeverWorkGetsANote(String before, String step, String advice)
+      throws IOException {
+    EditableRoute route = EditableRoute.named(before.split("-", 2)[0]).orElseThrow();
+    Files.writeString(route.fileIn(dir), CopyEdits.before(before, step, route.newCopy()));
+
+    assertThat(new RouteCopy(camel, route, dir).guard(TopicCheck.NO_DATABASE, null))
+        .singleElement()
+        .matches(Finding::staysNote)
+        .asString()
+        .contains("can never work", advice);
+  }
+
+  @Test
+  void anEditorMaySplitBigQuerysUriIntoTheOptionsOfCamelsCatalog() throws IOException {
+    String copy = EditableRoute.PRODUCE.newCopy();
+    String split =
+        copy.replaceFirst(
+            "( +)uri: google-bigquery-sql:(\\{\\{.*?}}):(.*)",
+            "$1uri: google-bigquery-sql\n$1parameters: {projectId: '$2', queryString: '$3'}");
+
+    assertThat(split).isNotEqualTo(copy);
+    assertThat(refusal(EditableRoute.PRODUCE, split)).isEmpty();
+    assertThat(refusal(EditableRoute.PRODUCE, split.replace("/query.sql", "/other.sql")))
+        .contains("`produce-query` was changed");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCommentMayNameTheNoteAndAFormatterMayQuoteAndWrapIt(EditableRoute route)
+      throws IOException {
+    DumperOptions quoted = new DumperOptions();
+    quoted.setDefaultScalarStyle(DumperOptions.ScalarStyle.DOUBLE_QUOTED);
+    quoted.setWidth(40);
+    String copy = route.newCopy();
+
+    assertThat(refusal(route, "# Keep the note twinbox-copy below.\n" + copy)).isEmpty();
+    assertThat(refusal(route, new Yaml(quoted).dump(new Yaml().load(copy)))).isEmpty();
+    assertThat(refusal(route, "# twinbox-copy\n" + route.original().text()))
+        .contains("the note that lists the original steps is missing");
   }
 
   @ParameterizedTest
@@ -196,7 +337,7 @@ class RouteCopyTest {
     assertThat(ProjectCheck.check(List.of(topic), List.of(served)))
         .singleElement()
         .asString()
-        .contains("reads this attribute");
+        .contains("reads this attribute", ":#${body[region]}");
   }
 
   @Test

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
-import org.apache.camel.model.SetHeaderDefinition;
+import org.apache.camel.model.ProcessorDefinition;
 import org.springframework.core.env.Environment;
 
 /** Checks the copies of built-in routes against the project's other folders. */
@@ -59,27 +59,28 @@ public final class RouteCopyCheck {
 
   private static List<Finding> attributesInUse(Path dir, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
-    for (SetHeaderDefinition header :
-        new RouteCopy(camelOf(dir, served), EditableRoute.PUBLISH, dir).attributes()) {
+    for (Map.Entry<String, ProcessorDefinition<?>> attribute :
+        new RouteCopy(camelOf(dir, served), EditableRoute.PUBLISH, dir).attributes().entrySet()) {
       for (Folder other : ofSameTopic(dir)) {
         if (KeyProperties.of(TopicSettings.read(other.dir(), Map.of()))
             .parts()
-            .contains("attributes." + header.getName())) {
+            .contains("attributes." + attribute.getKey())) {
           findings.add(
               Finding.at(
-                  header,
+                  attribute.getValue(),
                   "%s has this attribute in its message key, so it could skip or repeat events"
                       .formatted(Folders.name(other.dir())),
                   SET_FOR_EACH_EVENT));
         }
-        for (Path file : readers(header.getName(), other.dir(), camelOf(other.dir(), served))) {
+        for (Path file : readers(attribute.getKey(), other.dir(), camelOf(other.dir(), served))) {
           findings.add(
               Finding.at(
-                  header,
+                  attribute.getValue(),
                   "%s reads this attribute, but would miss it after a restore, because it is not in the outbox"
                       .formatted(file),
                   SET_FOR_EACH_EVENT
-                      + " If that file means something else, rename the attribute."));
+                      + " If that file means the payload's field, write :#${body[%s]} there. Otherwise, rename the attribute."
+                          .formatted(attribute.getKey())));
         }
       }
     }
