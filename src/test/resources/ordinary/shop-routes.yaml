@@ -257,6 +257,9 @@
     expect: {refunds: [{id: RF-12, cents: 750, currency: EUR, source: webshop}]}
 
 - name: Reserves stock and writes a backorder when the update hits no row
+  refused: "add the option `allowNoRows=true`"
+  advised:
+    "available >= :#qty": "available >= :#qty?allowNoRows=true"
   files:
     business-tables.sql: |
       CREATE TABLE stock (sku text PRIMARY KEY, available int NOT NULL);

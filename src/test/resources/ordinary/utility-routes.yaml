@@ -331,6 +331,9 @@
     expect: {journal: [{transfer_id: t1, side: debit, account_id: a1, cents: 3000}, {transfer_id: t1, side: credit, account_id: a2, cents: 3000}]}
 
 - name: Adds a top-up to a prepaid balance and creates the row if none was updated
+  refused: "add the option `allowNoRows=true`"
+  advised:
+    "query: \"UPDATE": "allowNoRows: true\n              query: \"UPDATE"
   files:
     business-tables.sql: |
       CREATE TABLE prepaid (meter_id text PRIMARY KEY, cents bigint NOT NULL);

@@ -10,7 +10,7 @@ public final class SecretNames {
 
   /** Is found in each name whose value is hidden in logs, refusals and traces. */
   public static final String HIDDEN =
-      "(?i:(?!(?<=(?:idempotency|event|ordering)[._-]?)key)%s|auth(?!or\\b)|\\bsig\\b|signature|assertion|cookie|session|jwt)"
+      "(?i:(?!(?<=(?:idempotency|event|ordering)[._-]?)key)%s|auth(?!or\\b)|(?<![a-z])(?:sig|pin|otp)(?![a-z])|passcode|signature|assertion|cookie|session|jwt)"
           .formatted(WORDS);
 
   private static final Pattern HIDDEN_NAME = Pattern.compile(HIDDEN);

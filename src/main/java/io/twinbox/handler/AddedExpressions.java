@@ -55,6 +55,8 @@ final class AddedExpressions {
 
   private static final Pattern ENVIRONMENT =
       Pattern.compile(START + "(?:env|sysenv|sys)[.:]([^:}]*)");
+  private static final Pattern MAY_HAVE_PASSWORD =
+      Pattern.compile("(?i)(database|datasource|db)[._-]ur[il]|application[._-]json|java.*opt");
   private static final Pattern HEADER =
       Pattern.compile(START + "(?:in\\.)?header(?:s|As)?[.:\\[(]['\"]?([\\w-]+)");
 
@@ -104,9 +106,10 @@ final class AddedExpressions {
     }
     for (MatchResult variable : ENVIRONMENT.matcher(text).results().toList()) {
       require(
-          !SecretNames.isHidden(variable.group(1)),
+          !SecretNames.isHidden(variable.group(1))
+              && !MAY_HAVE_PASSWORD.matcher(variable.group(1)).find(),
           step,
-          "by its name, `%s` is a secret, which an added step could show"
+          "by its name, `%s` is a secret or contains one, which an added step could show"
               .formatted(variable.group(1)),
           "If it is no secret, read it under another name.");
     }

@@ -16,7 +16,7 @@ import org.apache.camel.Processor;
  * properties. Otherwise, such a value could replace one of Twinbox's, or reach the handler only on
  * a message's first attempt.
  *
- * @param names the variables and properties that the added steps set, such as "variable.start"
+ * @param names what the added steps set, apart from attributes, such as "variable.start"
  */
 record AddedStep(String route, List<String> names) implements WatchedStep.Watcher {
 
@@ -58,6 +58,12 @@ record AddedStep(String route, List<String> names) implements WatchedStep.Watche
         Object hidden = exchange.getVariable(route + "/" + own);
         exchange.setVariable(route + "/" + own, exchange.getVariable(own));
         exchange.setVariable(own, hidden);
+      } else if (name.startsWith("header.")) {
+        Object hidden = exchange.getProperty(route + "/" + name);
+        exchange.setProperty(route + "/" + name, exchange.getMessage().removeHeader(own));
+        if (hidden != null) {
+          exchange.getMessage().setHeader(own, hidden);
+        }
       } else {
         swapProperty(own, exchange);
       }

@@ -41,11 +41,13 @@ final class AddedStepCheck {
 
   /** Matches a field of the body, and captures its name. */
   private static final Pattern FIELD =
-      Pattern.compile("\\{(?:\\w+:)?body\\??\\[['\"]?(?!\\d+])([^\\]'\"]+)");
+      Pattern.compile("\\{(?:\\w+:)?body(?:\\[\\d+])?\\??\\[['\"]?(?!\\d+])([^\\]'\"]+)");
 
   /** The fields that the bodies of the routes produce and publish have at some step. */
-  private static final String OWN_FIELDS =
-      "events|more|last_key|published|messageIds|refused|errors|event_key|payload|attributes|ordering_key|topic_name|watermark";
+  private static final Map<EditableRoute, String> OWN_FIELDS =
+      Map.of(
+          EditableRoute.PRODUCE, "event_key|payload|attributes|ordering_key|topic_name|watermark",
+          EditableRoute.PUBLISH, "events|more|last_key|published|messageIds|refused|errors");
 
   final List<Finding> notes = new ArrayList<>();
 
@@ -136,7 +138,7 @@ final class AddedStepCheck {
           "Add it to the steps of `apply-once` in a copy of the route apply, or to the handler.");
       require(
           Set.of("noop", "allowNoRows", "query", "outputType").containsAll(options.keySet())
-              && !uri.contains("outputType=StreamList")
+              && !String.valueOf(options.get("outputType")).matches("(?i)stream.*")
               && ("true".equals(options.get("noop"))
                   || step.getVariableReceive() != null
                   || returnsNoRows(step, uri)),
@@ -148,8 +150,7 @@ final class AddedStepCheck {
       require(
           options.keySet().stream().allMatch(option -> option.matches(LOG_OPTIONS))
               && ("false".equals(options.get("showBody"))
-                  || options.containsKey("groupSize")
-                  || options.containsKey("groupInterval")),
+                  || uri.matches(".*[?&]group(Size|Interval)=\\d.*")),
           step,
           "this endpoint cannot be added, because it would log the payload",
           "Write a `log` step, such as `log: Event ${header.outbox_id}`.");
@@ -183,7 +184,10 @@ final class AddedStepCheck {
         .matcher(text)
         .results()
         .anyMatch(
-            field -> isPayload || isBatch || (isOwn && !field.group(1).matches(OWN_FIELDS)))) {
+            field ->
+                isPayload
+                    || isBatch
+                    || (isOwn && !field.group(1).matches(OWN_FIELDS.get(route))))) {
       note(
           step,
           isPayload

@@ -1,11 +1,9 @@
 package io.twinbox.handler;
 
-import com.google.common.collect.Iterables;
 import com.google.common.reflect.Reflection;
 import io.twinbox.config.Edition;
 import io.twinbox.errors.Finding;
 import io.twinbox.files.SqlText;
-import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictMode;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -22,9 +20,6 @@ import org.apache.camel.LineNumberAware;
 import org.apache.camel.component.sql.SqlComponent;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
-import org.apache.camel.model.FilterDefinition;
-import org.apache.camel.model.ProcessorDefinition;
-import org.apache.camel.model.ToDefinition;
 import org.apache.camel.spi.annotations.Component;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -65,7 +60,7 @@ final class CheckedUpdates extends SqlComponent {
    * Makes the step fail if one of its writes changes no row. If the folder's edition does not have
    * that rule yet, {@code twinbox check} prints a note. The endpoint must have loaded its SQL.
    */
-  void watch(ProcessorDefinition<?> step, SqlEndpoint sql, List<Finding> notes) {
+  void watch(LineNumberAware step, SqlEndpoint sql, List<Finding> notes) {
     List<String> statements =
         Stream.of(SqlText.withoutBrackets(new SqlText(sql.getQuery()).code()).split(";"))
             .filter(statement -> !statement.isBlank())
@@ -81,9 +76,6 @@ final class CheckedUpdates extends SqlComponent {
                     "For each write that may change nothing, %s.".formatted(SPLIT_STEP))
                 .asNoteInEveryEdition());
       }
-      return;
-    }
-    if (statements.size() == 1 && !sql.isBatch() && hasFallback(step, statements.get(0))) {
       return;
     }
     // The option covers a whole step, so it must not be advised for one of several writes.
@@ -117,18 +109,6 @@ final class CheckedUpdates extends SqlComponent {
                 });
           }
         });
-  }
-
-  /** Returns whether the next step runs another statement if this one has changed no row. */
-  private static boolean hasFallback(ProcessorDefinition<?> step, String statement) {
-    List<ProcessorDefinition<?>> steps = Steps.sequence(step);
-    return !statement.matches("(?is).*\\bRETURNING\\b.*")
-        && step instanceof ToDefinition to
-        && to.getVariableReceive() == null
-        && Iterables.get(steps, steps.indexOf(step) + 1, null) instanceof FilterDefinition next
-        && next.getDisabled() == null
-        && Steps.text(next).equals("${header.CamelSqlUpdateCount} == 0")
-        && next.getOutputs().stream().anyMatch(AddedStepCheck::isSql);
   }
 
   /** Returns the statement's keyword, such as UPDATE, if it has to change a row. Otherwise null. */

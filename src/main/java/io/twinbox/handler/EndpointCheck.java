@@ -131,7 +131,7 @@ record EndpointCheck(
     } else if (endpoint instanceof HttpEndpoint http) {
       warnings.addAll(HttpOptionCheck.notes(step, uri, http));
     } else if (endpoint instanceof MicrometerEndpoint meter) {
-      Meters.prepare(step, meter);
+      Meters.check(step, meter);
     } else if (endpoint instanceof SqlEndpoint sql) {
       check(step, sql);
       configure(sql);

@@ -72,7 +72,7 @@ final class ExpressionCheck {
               RUNS_TEXT + "the whole name of a bean comes from the message",
               "Write a part of the name yourself, as in price-${body[plan]}, or use `choice`."),
           new Rule(
-              "nested|(?i)header.Camel(LanguageScript|SqlQuery|XsltStylesheet|XsltResourceUri)",
+              "nested|(?i)header.Camel(LanguageScript|MetricsTags|SqlQuery|XsltStylesheet|XsltResourceUri)",
               "DATA",
               RUNS_TEXT + "that text is run as a template or a statement",
               "Keep each template or statement in the route or in a file, and pick one with `choice`."),

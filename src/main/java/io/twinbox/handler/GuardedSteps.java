@@ -2,6 +2,7 @@ package io.twinbox.handler;
 
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
+import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.StrictDecoding;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.request.LookupStep;
@@ -88,7 +89,7 @@ record GuardedSteps(boolean inHandler, boolean inCall) implements InterceptStrat
       return new GuardedStep(new LookupStep(to, sql), false, sqlFile(step));
     }
     GuardedStep guarded = new GuardedStep(target, inTransaction, sqlFile(step));
-    return step instanceof ToDefinition to && to.getUri().startsWith("micrometer")
+    return Steps.name(Steps.uri(step), camel).startsWith("micrometer")
         ? new WatchedStep(guarded, new SkippedOnFailure())
         : guarded;
   }

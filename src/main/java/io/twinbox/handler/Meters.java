@@ -4,11 +4,16 @@ import static io.twinbox.errors.StartupException.require;
 
 import io.micrometer.core.instrument.Meter;
 import io.twinbox.handler.camel.Steps;
+import java.util.Map;
+import org.apache.camel.Endpoint;
+import org.apache.camel.component.micrometer.MicrometerComponent;
 import org.apache.camel.component.micrometer.MicrometerEndpoint;
 import org.apache.camel.model.ProcessorDefinition;
+import org.apache.camel.spi.annotations.Component;
 
 /** Checks and configures the `micrometer` steps of handlers, calls and added steps. */
-final class Meters {
+@Component("micrometer")
+final class Meters extends MicrometerComponent {
 
   /** Matches the headers that give a meter its value. */
   static final String HEADERS =
@@ -17,9 +22,18 @@ final class Meters {
   /** Turns a tag into a text, which is empty if the value is null. Camel would throw. */
   private static final String AS_TEXT = "${empty(string)}";
 
-  private Meters() {}
+  @Override
+  protected Endpoint createEndpoint(String uri, String remaining, Map<String, Object> parameters)
+      throws Exception {
+    MicrometerEndpoint meter =
+        (MicrometerEndpoint) super.createEndpoint(uri, remaining, parameters);
+    if (meter.getTags() != null) {
+      meter.getTags().replaceAll((name, tag) -> tag.endsWith("}") ? tag + AS_TEXT : tag);
+    }
+    return meter;
+  }
 
-  static void prepare(ProcessorDefinition<?> step, MicrometerEndpoint meter) {
+  static void check(ProcessorDefinition<?> step, MicrometerEndpoint meter) {
     require(
         meter.getMetricsName().matches("[\\w.-]+"),
         step,
@@ -38,12 +52,6 @@ final class Meters {
         step,
         "this meter would record nothing",
         "Use a counter, a timer with `action=start` or `action=stop`, or a summary with a `value`.");
-    if (meter.getTags() != null) {
-      meter
-          .getTags()
-          .replaceAll(
-              (name, tag) -> !tag.endsWith("}") || tag.endsWith(AS_TEXT) ? tag : tag + AS_TEXT);
-    }
   }
 
   private static boolean hasValue(MicrometerEndpoint meter) {

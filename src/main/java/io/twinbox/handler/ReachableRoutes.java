@@ -11,10 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.camel.CamelContext;
-import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ProcessorDefinition;
 import org.apache.camel.model.RouteDefinition;
-import org.apache.camel.model.ToDefinition;
 
 /**
  * The routes of a handler or a call, including the routes in other files that it invokes.
@@ -58,17 +56,9 @@ record ReachableRoutes(RouteFile kind, List<ParsedFile> files, List<RouteDefinit
   private static List<String> targets(
       Collection<ProcessorDefinition<?>> steps, CamelContext camel) {
     return steps.stream()
-        .flatMap(step -> Stream.ofNullable(target(step)))
-        .map(uri -> Steps.name(uri, camel))
+        .map(step -> Steps.name(Steps.uri(step), camel))
         .filter(name -> name.startsWith("direct:"))
         .toList();
-  }
-
-  private static String target(ProcessorDefinition<?> step) {
-    if (step instanceof EnrichDefinition enrich) {
-      return Steps.text(enrich);
-    }
-    return step instanceof ToDefinition to ? to.getEndpointUri() : null;
   }
 
   List<Path> templates() {

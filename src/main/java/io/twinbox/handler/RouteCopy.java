@@ -212,7 +212,8 @@ public final class RouteCopy {
     if (route == EditableRoute.PUBLISH) {
       guarded = new WatchedStep(guarded, AddedStep::explainInPublish);
     }
-    List<String> own = names.stream().filter(name -> !name.startsWith("header.")).toList();
+    List<String> own =
+        names.stream().filter(name -> !name.matches("header\\.(?!Camel).*")).toList();
     return new WatchedStep(guarded, new AddedStep(route.id, own));
   }
 

@@ -80,6 +80,7 @@ public final class TopicCamel {
     Edition.addTo(camel, settings);
     Secrets.addTo(camel, settings);
     VariableNames.allowColons(camel);
+    camel.getRegistry().bind("micrometer-component", new Meters());
     // Record source locations, so that errors in routes written in Java have line numbers.
     camel.setSourceLocationEnabled(true);
   }

@@ -265,7 +265,7 @@ class AddedStepsTest extends TwinboxTest {
   }
 
   @Test
-  void aMeterCountsEventsThatLackItsTagInAHandlerAndInACopy() throws IOException {
+  void aMeterCountsEventsThatLackItsTagInAHandlerAndInACopy() throws Exception {
     String meter = "to: micrometer:counter:%s?tags.tenant=${header.tenant}";
     write(
         CONSUME,
@@ -273,7 +273,9 @@ class AddedStepsTest extends TwinboxTest {
     topicFile(
         "handle.camel.yaml",
         "- from:\n    uri: direct:handle\n    steps:\n      - " + meter.formatted("orders.booked"));
-    MeterRegistry meters = start("dispatch,consume").getBean(MeterRegistry.class);
+    ConfigurableApplicationContext pod = start("dispatch,consume", "twinbox.reload=true");
+    MeterRegistry meters = pod.getBean(MeterRegistry.class);
+    assertThat(pod.getBean(HandlerReload.class).reload(pod.getBean(CamelContext.class))).isEmpty();
 
     put("1", "{\"tenant\": \"north\"}", null);
     put("2");

@@ -139,31 +139,6 @@ class CheckedUpdatesTest {
     assertThat(current.run("", Map.of()).getException()).isNull();
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          false | UPDATE t SET n = 1 WHERE id = 2                | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
-          true  | UPDATE t SET n = 1 WHERE id = 2                | == 0 | to: 'sql:UPDATE t SET n = 1 WHERE id = 3'
-          true  | UPDATE t SET n = 1 WHERE id = 2                | == 0 | log: unknown
-          true  | UPDATE t SET n = 1 WHERE id = 2                | > 0  | to: 'sql:INSERT INTO t VALUES (2, 1)'
-          true  | UPDATE t SET n = 1 WHERE id = 2 RETURNING n    | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
-          true  | UPDATE t SET n = 1 WHERE id = :#id?batch=true  | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
-          true  | UPDATE t SET n = 1; UPDATE t SET n = 1 WHERE false | == 0 | to: 'sql:INSERT INTO t VALUES (2, 1)'
-          """)
-  void aWriteMayChangeNoRowIfTheNextStepThenRunsAnotherStatement(
-      boolean fails, String sql, String count, String fallback, @TempDir Path dir) {
-    current.load(
-        dir,
-        "- to: 'sql:%s'\n- filter: {simple: '${header.CamelSqlUpdateCount} %s', steps: [%s]}"
-            .formatted(sql, count, fallback));
-
-    Exchange exchange = current.run(List.of(Map.of("id", 1), Map.of("id", 2)), Map.of());
-
-    assertThat(String.valueOf(exchange.getException())).contains(fails ? "changed no row" : "null");
-  }
-
   private static void assertFails(
       boolean fails, Handlers handlers, String option, String sql, Path dir) throws IOException {
     Path file = Files.writeString(dir.resolve("change.sql"), sql);

@@ -110,6 +110,8 @@ class RouteCopyTest {
       consume-attempt | to: micrometer:counter:twinbox-inbox-dead              | Twinbox does not use
       consume-attempt | log: '${env:PROVIDER_KEY}'                             | is a secret
       consume-attempt | log: '${uppercase(${sys.db.password})}'                | is a secret
+      consume-attempt | log: '${env:SPRING_DATASOURCE_URL}'                    | is a secret
+      consume-attempt | to: 'log:orders?groupSize={{?unset}}'                  | Write a `log` step
       consume-attempt | log: '${env.${header.name}}'                           | is not available
       consume-attempt | log: '${messageHistory}'                               | is not available
       consume-attempt | log: '${exchangeProperty.failedStep}'                  | is not available
@@ -205,6 +207,8 @@ class RouteCopyTest {
       publish-send    | setHeader: {name: a, simple: '${body[payload]}'}     | in query.sql, or with outbox_put
       publish-read    | setHeader: {name: a, simple: '${body[customer_id]}'} | in query.sql, or with outbox_put
       publish-send    | setHeader: {name: a, simple: '${variable.run[id]}'}  | always null
+      publish-read    | setHeader: {name: a, simple: '${body[event_key]}'}   | in query.sql, or with outbox_put
+      publish-send    | log: '${body[0][customer_id]}'                       | in query.sql, or with outbox_put
       produce-pages   | log: '${body[total]}'                                | in query.sql, or with outbox_put
       consume-attempt | log: '${body[total]}'                                | move the step into the handler
       consume-attempt | log: '${body.size}'                                  | ${body.length}

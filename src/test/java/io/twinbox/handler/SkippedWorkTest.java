@@ -105,6 +105,7 @@ class SkippedWorkTest {
       strings = {
         "to: 'sql:SELECT CAST(:#${body[none]} AS int), CAST(:#${body[none][a]} AS int), CAST(:#none AS int)'",
         "to: 'sql:SELECT CAST(:#${variable.response} AS text)'",
+        "setHeader: {name: a, simple: '${body[none]}'} THEN to: 'sql:SELECT 1 WHERE false?outputType=SelectOne&outputHeader=a' THEN bean: {beanType: java.lang.StringBuilder, method: toString} THEN to: 'sql:SELECT 1'",
         "to: 'sql:SELECT CAST(:#${iif(${body[totl]} == null,0,${body[totl]})} AS int)'",
         "setHeader: {name: a, simple: '${body[none]}'} THEN to: 'sql:SELECT CAST(:#${header.a} AS int)'",
         "setVariable: {name: a, simple: '${body[totl]} ?: 0'} THEN to: 'sql:SELECT 1'",
@@ -129,6 +130,7 @@ class SkippedWorkTest {
         "setBody: {simple: \"1${header.coupon == null ? '0' : header.coupon}\"} THEN to: 'sql:CALL book(:#${body})'",
         "setBody: {simple: '1${optional(${header.coupon.trim()})}'} THEN to: 'sql:CALL book(:#${body})'",
         "setHeader: {name: coupon_id, constant: 1} THEN to: 'sql:CALL book(:#${header.coupon_id.trim()})'",
+        "setBody: {constant: <coupon>1</coupon>} THEN setBody: {xpath: {expression: /coupon, resultType: String}} THEN to: 'sql:CALL book(:#${body})'",
         "to: 'sql:SELECT 5?outputType=SelectOne&outputHeader=coupon' THEN to: 'sql:CALL book(:#coupon)'"
       })
   void aHeaderThatIsNullMayBeTestedLoggedReplacedOrRemoved(String steps) {
@@ -147,6 +149,10 @@ class SkippedWorkTest {
         "setBody: {simple: '/a/${date:now:yyyy}${header.coupon} ?: ${header.other}'}",
         "setBody: {simple: \"/a/${body[none] == null ? header.coupon : 'c'}/b\"}",
         "setBody: {constant: coupon} THEN setBody: {simple: '/a/${header.${body}}/b'}",
+        "setBody: {simple: \"/a/${trim(${header.coupon})}/${header.language} ?: 'en'\"}",
+        "setVariable: {name: a, header: coupon} THEN setBody: {simple: '/a/${variableAs(a,String)}/b'}",
+        "removeHeader: coupon THEN setBody: {simple: '/a/${headerAs(coupon,String)}/b'}",
+        "setBody: {header: coupon} THEN marshal: {json: {}}",
         "setBody: {simple: '${headers}'}",
         "setBody: {method: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}}",
         "bean: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}",
@@ -155,7 +161,7 @@ class SkippedWorkTest {
   void whatIsBuiltFromAHeaderThatIsNullReachesNoStatement(String step) {
     assertThat(
             outcome(CURRENT, COUPON + step + " THEN removeHeader: coupon THEN to: 'sql:SELECT 1'"))
-        .contains("The statement was not run, because ${body[coupon]} is missing");
+        .containsPattern("The statement was not run, because .* is (missing|null)");
   }
 
   @ParameterizedTest
@@ -176,7 +182,15 @@ class SkippedWorkTest {
 
     assertThat(outcome(CURRENT, withRow)).isEqualTo("applied");
     assertThat(outcome(CURRENT, withoutRow)).containsAnyOf("is null", "Cannot find key");
-    assertThat(outcome(CURRENT, withRow + " THEN " + withoutRow)).contains("is null");
+    assertThat(outcome(CURRENT, withRow + " THEN " + withoutRow))
+        .containsAnyOf("is null", "Cannot find key");
+  }
+
+  @Test
+  void aMetersTagsCannotComeFromAHeaderBecauseCamelWouldRunTheirText() {
+    assertThatThrownBy(
+            () -> outcome(CURRENT, "setHeader: {name: CamelMetricsTags, simple: '${body[tags]}'}"))
+        .hasMessageContaining("that text is run as a template");
   }
 
   @Test

@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Expression;
+import org.apache.camel.NamedNode;
 import org.apache.camel.component.language.LanguageEndpoint;
 import org.apache.camel.model.CatchDefinition;
 import org.apache.camel.model.ChoiceDefinition;
 import org.apache.camel.model.ConvertBodyDefinition;
 import org.apache.camel.model.ConvertHeaderDefinition;
 import org.apache.camel.model.ConvertVariableDefinition;
+import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.ExpressionNode;
 import org.apache.camel.model.HasExpressionType;
 import org.apache.camel.model.MulticastDefinition;
@@ -54,6 +56,14 @@ public final class Steps {
 
   public static String name(String uri) {
     return StringHelper.before(uri, "?", uri).replace("://", ":");
+  }
+
+  /** Returns the endpoint of a `to` or an `enrich`, or "" for any other step. */
+  public static String uri(NamedNode step) {
+    if (step instanceof EnrichDefinition enrich) {
+      return text(enrich);
+    }
+    return step instanceof ToDefinition to ? Objects.toString(to.getEndpointUri(), "") : "";
   }
 
   public static List<ProcessorDefinition<?>> of(List<RouteDefinition> routes) {

@@ -60,7 +60,8 @@ final class ValueSource {
       }
       // A `jdbc` step passes the headers in place of the body.
       if (fields.get(name) == null && body == exchange.getMessage().getHeaders()) {
-        Absent.inHeaders(name, exchange).forEach(header -> require(header, exchange));
+        Absent.inHeaders(exchange, name::equalsIgnoreCase)
+            .forEach(header -> require(header, exchange));
       }
       return fields.get(name);
     }

@@ -2,6 +2,7 @@ package io.twinbox.handler.request;
 
 import com.google.common.base.Strings;
 import io.twinbox.handler.camel.Steps;
+import io.twinbox.handler.template.Names;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +25,10 @@ public final class DynamicPaths {
 
   /** Matches the fixed beginning of a URL, its path, and any fixed options. */
   private static final Pattern URL =
-      Pattern.compile("((?:https?://)?(?:\\{\\{[^{}]*}}|[^$?/{])+)(/[^?]*)(\\?[^$]*)?");
+      Pattern.compile(
+          "((?:https?://)?(?:\\{\\{[^{}]*}}|[^$?/{])+)(/(?:"
+              + Names.FUNCTION
+              + "|[^?])*+)(\\?[^$]*)?");
 
   private DynamicPaths() {}
 

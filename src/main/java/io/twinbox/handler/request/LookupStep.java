@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.SqlParameterBinder;
+import io.twinbox.handler.template.Absent;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -83,6 +84,12 @@ public final class LookupStep implements Processor {
 
   @Override
   public void process(Exchange exchange) throws Exception {
+    // Edition 0.9 binds any null, so keep the result from a request if the statement names one.
+    if (!Absent.inHeaders(
+            exchange, name -> sql.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT)))
+        .isEmpty()) {
+      RequiredValues.usedNull(exchange);
+    }
     if (header != null) {
       // The query for a secret header runs only when the request is sent. Copy the exchange,
       // because later steps may change the values that the query uses as parameters.
@@ -99,9 +106,6 @@ public final class LookupStep implements Processor {
     }
     String jdbc = binder.prepareQuery(sql, true, exchange);
     List<Object> values = binder.values(sql, jdbc, exchange, exchange.getMessage().getBody());
-    if (values.contains(null)) {
-      RequestSequence.of(exchange).gaps().usedNull();
-    }
     String hash = Hashing.sha256().hashBytes(JSON.writeValueAsBytes(values)).toString();
     String json =
         exchange

@@ -1,9 +1,5 @@
 package io.twinbox.handler.request;
 
-import static io.twinbox.handler.template.Absent.Reason.MISSING;
-import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
-import static io.twinbox.handler.template.Absent.Reason.UNKNOWN;
-
 import io.twinbox.config.Edition;
 import io.twinbox.handler.template.Absent;
 import org.apache.camel.Exchange;
@@ -19,12 +15,6 @@ final class RequestGaps {
   /** The first absent value that a step has used. No request is sent after that. */
   private Absent used;
 
-  /**
-   * In edition 0.9, the first missing field that a step has stored as null. That edition allows
-   * other nulls, so from then on, a null that nothing explains is taken for this field.
-   */
-  private Absent stored;
-
   /** Whether the body comes from data. If that is null, Camel would send a GET instead. */
   private boolean requiresBody;
 
@@ -32,22 +22,8 @@ final class RequestGaps {
     requiresBody = isRequired;
   }
 
-  void stored(Absent value) {
-    if (stored == null && value.reason() == MISSING) {
-      stored = value;
-    }
-  }
-
-  void usedNull() {
-    used = used == null ? stored : used;
-  }
-
-  void used(Absent value, Exchange exchange) {
-    if (coversAll(exchange) ? value.reason() != OPTIONAL : value.reason() == MISSING) {
-      used = used == null ? value : used;
-    } else if (value.reason() == UNKNOWN) {
-      usedNull();
-    }
+  void withhold(Absent value) {
+    used = used == null ? value : used;
   }
 
   /**
@@ -56,22 +32,17 @@ final class RequestGaps {
    * @param sentVariable the variable that is the request's body, or null
    */
   RuntimeException beforeRequest(Exchange exchange, String sentVariable) {
-    Absent.inHeaders(Absent.ALL_HEADERS, exchange).forEach(header -> used(header, exchange));
+    StepResults.useAllHeaders(exchange);
     boolean lacksBody =
         sentVariable == null
             ? requiresBody && exchange.getMessage().getBody() == null
             : ExchangeHelper.getVariable(exchange, sentVariable) == null;
     requiresBody = false;
-    if (lacksBody) {
-      usedNull();
-    }
     if (used != null) {
       return used.inRequest();
     }
-    return lacksBody && coversAll(exchange) ? new IllegalArgumentException(NO_BODY) : null;
-  }
-
-  private static boolean coversAll(Exchange exchange) {
-    return Edition.includes(exchange.getContext(), Edition.V0_10);
+    return lacksBody && Edition.includes(exchange.getContext(), Edition.V0_10)
+        ? new IllegalArgumentException(NO_BODY)
+        : null;
   }
 }

@@ -1,6 +1,8 @@
 package io.twinbox.handler.request;
 
+import static io.twinbox.handler.template.Absent.Reason.MISSING;
 import static io.twinbox.handler.template.Absent.Reason.OPTIONAL;
+import static io.twinbox.handler.template.Absent.Reason.UNKNOWN;
 
 import io.twinbox.config.Edition;
 import io.twinbox.handler.camel.Steps;
@@ -12,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
@@ -72,7 +75,7 @@ public final class RequiredValues {
     if (value == null && NAMES_ONE_VALUE.contains(language)) {
       found = List.of(Absent.storedIn(language + "." + Steps.text(written), source, exchange));
     } else if (!language.equals("simple") && !NAMES_ONE_VALUE.contains(language)) {
-      found.addAll(Absent.inHeaders(headersReadBy(written), exchange));
+      found.addAll(Absent.inHeaders(exchange, name -> mayRead(written, name)));
     }
     Absent worst = found.stream().max(Comparator.comparing(Absent::reason)).orElse(null);
     check(value, worst, source, target, exchange);
@@ -80,10 +83,10 @@ public final class RequiredValues {
   }
 
   /** XPath and tokenize name the headers that they read. Java code can read any of them. */
-  private static String headersReadBy(ExpressionDefinition value) {
-    return value instanceof SingleInputTypedExpressionDefinition query
-        ? query.getSource() + " " + Steps.text(query)
-        : Absent.ALL_HEADERS;
+  private static boolean mayRead(ExpressionDefinition value, String header) {
+    return !(value instanceof SingleInputTypedExpressionDefinition query)
+        || (query.getSource() + " " + Steps.text(query))
+            .matches("(?is).*(\\$|header\\W+)%s\\b.*".formatted(Pattern.quote(header)));
   }
 
   private static void check(
@@ -99,29 +102,54 @@ public final class RequiredValues {
     if (target.equals(SPLIT)) {
       if (coversAll) {
         requireList(value, absent, source);
-      } else if (call != null && absent != null && absent.reason() != OPTIONAL) {
-        call.gaps().usedNull();
+      } else if (absent != null && absent.reason() != OPTIONAL) {
+        usedNull(exchange);
       }
-    } else if (value == null) {
+    } else if (value == null && target.startsWith("header.") && (coversAll || call != null)) {
+      absent.storeIn(target, exchange);
+      if (isForbidden(absent, exchange)) {
+        absent.defer(exchange);
+      }
+    } else if (value == null && coversAll) {
       // Many kinds of step can set the body to null, so its reason could become outdated.
-      if (!target.equals(Assignments.BODY) && (coversAll || call != null)) {
+      if (!target.equals(Assignments.BODY)) {
         absent.storeIn(target, exchange);
-      }
-      if (call != null && !coversAll) {
-        call.gaps().stored(absent);
       }
     } else if (absent != null) {
       use(absent, exchange);
     }
   }
 
+  private static boolean isForbidden(Absent absent, Exchange exchange) {
+    boolean coversAll = Edition.includes(exchange.getContext(), Edition.V0_10);
+    if (RequestSequence.of(exchange) == null) {
+      return coversAll && !absent.isNullInSql();
+    }
+    return coversAll ? absent.reason() != OPTIONAL : absent.reason() == MISSING;
+  }
+
   /** Makes the next request or statement fail, unless the value may be absent there. */
   static void use(Absent absent, Exchange exchange) {
     RequestSequence call = RequestSequence.of(exchange);
-    if (call != null) {
-      call.gaps().used(absent, exchange);
-    } else if (Edition.includes(exchange.getContext(), Edition.V0_10) && !absent.isNullInSql()) {
+    if (!isForbidden(absent, exchange)) {
+      if (absent.reason() == UNKNOWN) {
+        usedNull(exchange);
+      }
+    } else if (call == null) {
       absent.withholdStatements(exchange);
+    } else {
+      call.gaps().withhold(absent);
+    }
+  }
+
+  /**
+   * Edition 0.9 allows a null that nothing explains. But once a header holds a missing field, such
+   * a null may be that field.
+   */
+  static void usedNull(Exchange exchange) {
+    if (Absent.deferred(exchange) != null
+        && !Edition.includes(exchange.getContext(), Edition.V0_10)) {
+      use(Absent.deferred(exchange), exchange);
     }
   }
 

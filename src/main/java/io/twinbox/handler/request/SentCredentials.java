@@ -51,7 +51,8 @@ final class SentCredentials {
    */
   private static final Pattern PLAIN_WORD =
       Pattern.compile(
-          "(?=.{1,19}$)(?:[A-Z]?[a-z]{2,14}(?:(?:[_.-][A-Z]?|[A-Z])[a-z]{2,14})*|[A-Z]{2,7}(?:_[A-Z]{2,7})*)");
+          "(?=.{1,19}$)(?!.*(?:[a-z&&[^aeiouy]]{5}|[A-Z&&[^AEIOUY]]{5}))"
+              + "(?:[A-Z]?[a-z]{2,14}(?:(?:[_.-][A-Z]?|[A-Z])[a-z]{2,14})*|[A-Z]{2,14}(?:_[A-Z]{2,14})*)");
 
   private final Set<String> runs = new HashSet<>();
   private final boolean asksForToken;
@@ -72,7 +73,9 @@ final class SentCredentials {
         .matcher(request.getPath())
         .results()
         .map(MatchResult::group)
-        .filter(PLAIN_WORD.asMatchPredicate().negate())
+        .filter(
+            part ->
+                part.equals(part.toUpperCase(Locale.ROOT)) || !PLAIN_WORD.matcher(part).matches())
         .forEach(this::add);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     if (request.getEntity() != null) {

@@ -17,6 +17,7 @@ import org.apache.camel.component.sql.RowMapperFactory;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
 import org.apache.camel.model.EnrichDefinition;
+import org.apache.camel.model.MarshalDefinition;
 import org.apache.camel.model.ToDefinition;
 import org.springframework.jdbc.core.RowMapper;
 
@@ -28,7 +29,7 @@ public final class StepResults {
 
   /** The components that read a header only where Twinbox sees it. */
   private static final String TRANSPARENT =
-      "(?s)(direct|https?|jdbc|language|log|micrometer|sql)\\b.*";
+      "(?s)(dataformat|direct|https?|jdbc|language|log|micrometer|sql|validator)\\b.*";
 
   private StepResults() {}
 
@@ -53,6 +54,8 @@ public final class StepResults {
       return watch(camel, to.getEndpointUri(), to.getVariableReceive(), target);
     } else if (step instanceof EnrichDefinition enrich) {
       return watch(camel, Steps.text(enrich), enrich.getVariableReceive(), target);
+    } else if (step instanceof MarshalDefinition marshal) {
+      return WatchedStep.before(target, exchange -> useBody(marshal.getVariableSend(), exchange));
     }
     return step.getShortName().matches("bean|process|script") ? usingAllHeaders(target) : target;
   }
@@ -91,18 +94,29 @@ public final class StepResults {
    * Records what a result means if it is null. A row's NULL is a value, and anything else is not.
    */
   private static void explain(String result, boolean isOfRow, Exchange exchange) {
-    if (isOfRow || exchange.getProperty(Absent.property(result)) != null) {
-      new Absent("${%s}".formatted(result), isOfRow ? Reason.NULL : Reason.UNKNOWN)
-          .storeIn(result, exchange);
+    if (isOfRow) {
+      new Absent("${%s}".formatted(result), Reason.NULL).storeIn(result, exchange);
+    } else if (Absent.storedIn(result, "", exchange).isNullInSql()) {
+      exchange.removeProperty(Absent.property(result));
     }
   }
 
   /** Java code or a stylesheet could build a text from any header, without Twinbox seeing it. */
   private static AsyncProcessor usingAllHeaders(Processor step) {
-    return WatchedStep.before(
-        step,
-        exchange ->
-            Absent.inHeaders(Absent.ALL_HEADERS, exchange)
-                .forEach(header -> RequiredValues.use(header, exchange)));
+    return WatchedStep.before(step, StepResults::useAllHeaders);
+  }
+
+  static void useAllHeaders(Exchange exchange) {
+    Absent.inHeaders(exchange, name -> true)
+        .forEach(header -> RequiredValues.use(header, exchange));
+  }
+
+  /** A null header may have become the body, which `marshal` would turn into the text "null". */
+  private static void useBody(String variable, Exchange exchange) {
+    Object body =
+        variable == null ? exchange.getMessage().getBody() : exchange.getVariable(variable);
+    if (body == null && Absent.deferred(exchange) != null) {
+      RequiredValues.use(Absent.deferred(exchange), exchange);
+    }
   }
 }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 
 /**
@@ -26,13 +26,9 @@ public record Absent(String source, Reason reason) {
     MISSING
   }
 
-  public static final String ALL_HEADERS = "${headers}";
-
   private static final String PROPERTY = "twinboxAbsent ";
 
-  /** Matches a header's name, all headers, or a header whose name is computed. */
-  private static final String READS_HEADER =
-      "(?i)(?<![\\w-])%s(?![\\w-])|header\\w*\\W{0,2}(}|\\$\\{)";
+  private static final String DEFERRED = "twinboxDeferred";
 
   /** Camel evaluates a function's arguments itself, so only the thread can carry this list. */
   private static final ThreadLocal<List<Absent>> FOUND = new ThreadLocal<>();
@@ -86,7 +82,8 @@ public record Absent(String source, Reason reason) {
 
   /** Returns the exchange property that says why a variable, such as "variable.total", is null. */
   public static String property(String variable) {
-    return PROPERTY + variable.toLowerCase(Locale.ROOT);
+    return PROPERTY
+        + (variable.matches("headers?[.:].*") ? variable.toLowerCase(Locale.ROOT) : variable);
   }
 
   /** Returns why a variable, such as "variable.total", is null. */
@@ -97,23 +94,27 @@ public record Absent(String source, Reason reason) {
         : new Absent(source, variable.equals("variable.response") ? Reason.NULL : Reason.UNKNOWN);
   }
 
-  /**
-   * Returns the headers that a step has set to an absent value, and that are still null.
-   *
-   * @param reader a text that has to name the header, or {@link #ALL_HEADERS}
-   */
-  public static List<Absent> inHeaders(String reader, Exchange exchange) {
+  /** Returns why headers that a step has set to an absent value are still null. */
+  public static List<Absent> inHeaders(Exchange exchange, Predicate<String> names) {
     List<Absent> found = new ArrayList<>();
     for (Map.Entry<String, Object> header : exchange.getMessage().getHeaders().entrySet()) {
       if (header.getValue() == null
-          && exchange.getProperty(property("header." + header.getKey())) instanceof Absent stored
-          && Pattern.compile(READS_HEADER.formatted(Pattern.quote(header.getKey())))
-              .matcher(reader)
-              .find()) {
+          && names.test(header.getKey())
+          && exchange.getProperty(property("header." + header.getKey())) instanceof Absent stored) {
         found.add(stored);
       }
     }
     return found;
+  }
+
+  /** Records that a header has become null, so that later steps watch all nulls closely. */
+  public void defer(Exchange exchange) {
+    exchange.getProperties().putIfAbsent(DEFERRED, this);
+  }
+
+  /** Returns the first value that would have failed in a header if it had been used, or null. */
+  public static Absent deferred(Exchange exchange) {
+    return (Absent) exchange.getProperty(DEFERRED);
   }
 
   /** Returns whether the value may enter a statement, in which an explicit null is a value. */

@@ -7,12 +7,13 @@ import io.twinbox.handler.template.Piece.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
 import org.apache.camel.Expression;
+import org.apache.camel.TypeConverter;
 import org.apache.camel.language.simple.SimpleExpressionParser;
 import org.apache.camel.language.simple.ast.LiteralNode;
 import org.apache.camel.language.simple.ast.OtherExpression;
@@ -37,9 +38,6 @@ public final class Template extends ExpressionAdapter {
    */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(sys)?env[.:]");
 
-  /** Matches a function that reads a header itself, and not through a nested function. */
-  private static final Pattern HEADER = Pattern.compile("\\$\\{[^{}]*\\bheader");
-
   private static final Pattern ENCODER =
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
@@ -54,21 +52,11 @@ public final class Template extends ExpressionAdapter {
       Field field) {
 
     void reportAbsentField(Exchange exchange) {
-      if (!Absent.areCollected() || isLiteral) {
-        return;
-      }
-      if (field != null) {
-        Optional.ofNullable(field.absence(exchange)).ifPresent(Absent::report);
-      } else if (source.contains(" ?")) {
-        // A condition or a default has used a null header only if its result is null too.
-        List<Absent> headers = Absent.inHeaders(source, exchange);
-        if (!headers.isEmpty()
-            && !Absent.isIntended(source)
-            && Absent.allowedIn(() -> expression.evaluate(exchange, Object.class)) == null) {
-          headers.forEach(Absent::report);
-        }
-      } else if (HEADER.matcher(source).lookingAt()) {
-        Absent.inHeaders(source, exchange).forEach(Absent::report);
+      Absent absent = field == null || !Absent.areCollected() ? null : field.absence(exchange);
+      if (absent != null) {
+        absent.report();
+      } else if (Absent.areCollected() && source.equals("${headers}")) {
+        Absent.inHeaders(exchange, name -> true).forEach(Absent::report);
       }
     }
 
@@ -113,16 +101,32 @@ public final class Template extends ExpressionAdapter {
   @Override
   public <T> T evaluate(Exchange exchange, Class<T> type) {
     Texts texts = Texts.of(exchange);
-    if (texts == null) {
+    if (texts == null && !(Absent.areCollected() && Absent.deferred(exchange) != null)) {
       return evaluateOutsideCalls(exchange, type);
     }
     parsed.get().initBlock.evaluate(exchange, Object.class);
     List<Node> nodes = parsed.get().parts;
-    Object result =
-        nodes.size() == 1 && !nodes.get(0).isLiteral
-            ? value(nodes.get(0), exchange)
-            : texts.join(nodes.stream().map(node -> piece(node, exchange)).toList());
+    Object result;
+    if (texts == null) {
+      result = evaluateEachPart(nodes, exchange);
+    } else if (nodes.size() == 1 && !nodes.get(0).isLiteral) {
+      result = value(nodes.get(0), exchange);
+    } else {
+      result = texts.join(nodes.stream().map(node -> piece(node, exchange)).toList());
+    }
     return exchange.getContext().getTypeConverter().convertTo(type, exchange, result);
+  }
+
+  /** Reports each part that is null. A handler can read a null header in many ways. */
+  private static Object evaluateEachPart(List<Node> nodes, Exchange exchange) {
+    if (nodes.size() == 1) {
+      return nodes.get(0).evaluate(exchange);
+    }
+    TypeConverter types = exchange.getContext().getTypeConverter();
+    return nodes.stream()
+        .map(node -> types.convertTo(String.class, exchange, node.evaluate(exchange)))
+        .filter(Objects::nonNull)
+        .collect(Collectors.joining());
   }
 
   private <T> T evaluateOutsideCalls(Exchange exchange, Class<T> type) {

@@ -17,9 +17,9 @@ class NullHeadersTest extends CallRouteFixture {
       """
       - unmarshal: {json: {}}
       - setHeader: {name: coupon, simple: "${body[coupon]}"}
-      - setVariable: {name: code, simple: "${body[coupon]}"}
       """;
 
+  private static final String COPY = "- setVariable: {name: code, header: coupon}\n";
   private static final String REMOVE = "- removeHeader: coupon\n";
 
   @BeforeEach
@@ -38,7 +38,7 @@ class NullHeadersTest extends CallRouteFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "- log: ${header.coupon} ${variable.code}\n" + REMOVE,
+        "- log: ${header.coupon}\n" + REMOVE,
         "- filter: {simple: '${header.coupon} == null', steps: [setHeader: {name: coupon, constant: none}]}\n",
         "- setHeader: {name: coupon, simple: \"${header.coupon} ?: 'none'\"}\n",
         "- setHeader: {name: coupon, simple: '${optional(${header.coupon})}'}\n",
@@ -54,17 +54,21 @@ class NullHeadersTest extends CallRouteFixture {
   @ValueSource(
       strings = {
         CHARGE,
+        "- setBody: {header: coupon}\n- marshal: {json: {}}\n" + REMOVE + CHARGE,
+        "- split: {header: coupon, steps: [log: a]}\n" + REMOVE + CHARGE,
+        "- setBody: {simple: 'a=${header.coupon.trim()}'}\n" + REMOVE + CHARGE,
+        "- to: sql:SELECT :#coupon?outputHeader=X-Token\n" + REMOVE + CHARGE,
         "- doTry: {steps: [to: PROVIDER/a], doCatch: [{exception: [java.lang.Exception], steps: [removeHeader: coupon]}]}\n"
             + CHARGE,
-        REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
-        REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
+        COPY + REMOVE + "- setHeader: {name: Idempotency-Key, variable: code}\n" + CHARGE,
+        COPY + REMOVE + "- setHeader: {name: CamelHttpPath, variable: code}\n" + CHARGE,
         "- setHeader: {name: CamelHttpPath, simple: '/a/${header.coupon}/b'}\n" + REMOVE + CHARGE,
         "- setBody: {simple: '${map(a, ${headerAs(coupon,String)})}'}\n" + REMOVE + CHARGE,
-        REMOVE + "- setBody: {simple: 'a=${variable.code.trim()}'}\n" + CHARGE,
-        REMOVE + "- setBody: {variable: code}\n" + CHARGE,
-        REMOVE + "- to: {uri: PROVIDER/charges, variableSend: code}",
-        REMOVE + "- toD: PROVIDER/a/${variable.code}/b",
-        REMOVE + "- split: {variable: code, steps: [log: a]}\n" + CHARGE,
+        COPY + REMOVE + "- setBody: {simple: 'a=${variable.code.trim()}'}\n" + CHARGE,
+        COPY + REMOVE + "- setBody: {variable: code}\n" + CHARGE,
+        COPY + REMOVE + "- to: {uri: PROVIDER/charges, variableSend: code}",
+        COPY + REMOVE + "- toD: PROVIDER/a/${variable.code}/b",
+        COPY + REMOVE + "- split: {variable: code, steps: [log: a]}\n" + CHARGE,
         "- to: {uri: 'sql:SELECT :#coupon', variableReceive: a}\n" + REMOVE + CHARGE
       })
   void noRequestIsSentIfTheNullIsUsed(String steps) {

@@ -128,6 +128,8 @@ class RefusalTest extends CallRouteFixture {
           setHeader: {name: X-Type, constant: refund}                   | charge_already_refunded | charge_already_refunded
           setHeader: {name: X-Type, constant: PAYMENT_FAILED}           | payment_failed          | payment_failed
           setHeader: {name: CamelHttpPath, constant: /paymentMethods}   | payment_method_expired  | payment_method_expired
+          setHeader: {name: X-Type, constant: CHARGEBACK}               | chargeback_exists       | chargeback_exists
+          setHeader: {name: X-Passcode, constant: sunflower}            | bad_sunflower           | bad_(hidden)
           setHeader: {name: X-Auth-Key, constant: refund}               | charge_already_refunded | charge_already_(hidden)ed
           setHeader: {name: X-Type, constant: Bearer refund}            | charge_already_refunded | charge_already_(hidden)ed
           setHeader: {name: X-Type, simple: '${properties:shop.jwt}'}   | charge_already_voided   | charge_already_(hidden)ed
