@@ -83,7 +83,7 @@ public record Absent(String source, Reason reason) {
   /** Returns the exchange property that says why a variable, such as "variable.total", is null. */
   public static String property(String variable) {
     return PROPERTY
-        + (variable.matches("headers?[.:].*") ? variable.toLowerCase(Locale.ROOT) : variable);
+        + (variable.startsWith("header") ? variable.toLowerCase(Locale.ROOT) : variable);
   }
 
   /** Returns why a variable, such as "variable.total", is null. */
