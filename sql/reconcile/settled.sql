@@ -4,13 +4,14 @@ WITH source AS (
   SELECT source, max(started_at) AS last_run,
          -- read_at is the time up to which `produce` has read the source, except for rows that reached BigQuery late.
          max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
-         greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback
+         greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback,
+         max(newest) AS newest_row, bool_and(newest <= greatest(since, '2000-01-01Z')) AS is_undated
   FROM produce_run
   WHERE topic_name = :topic AND backfill = '' AND topic_name || '/' || source NOT IN (SELECT name FROM twinbox_part WHERE part = 'produce' AND is_retired)
   GROUP BY source
   UNION ALL
   -- A query that waits for its first run has read nothing, and is not behind.
-  SELECT source, NULL, 'epoch', CAST(:lookback AS interval)
+  SELECT source, NULL, 'epoch', CAST(:lookback AS interval), NULL, NULL
   FROM produce_schedule AS s
   WHERE topic_name = :topic AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source, backfill) = (s.topic_name, s.source, ''))
 ),
@@ -59,13 +60,24 @@ recent AS (
   FROM produce_run
   WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0) AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since
 ),
+-- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that a nightly `reconcile` has
+-- found since that run. It may take three days to load and find one, so until then stop after the newest row that was read.
+unread AS (
+  SELECT least(min(nightly.until), greatest((SELECT max(newest_row) + interval '1 second' FROM source), (SELECT until FROM services), now() - interval '3 days'))
+  FROM source
+  JOIN produce_schedule AS s USING (source)
+  LEFT JOIN reconcile_result AS nightly
+    ON nightly.topic_name = :topic AND name = '' AND scheduled AND unsettled = 0 AND checked_at > greatest(read_at, now() - interval '26 hours')
+  WHERE s.topic_name = :topic AND read_at > 'epoch'
+  HAVING count(*) > 0 AND NOT EXISTS (SELECT FROM source WHERE is_undated)
+),
 settled AS (
-  SELECT date_trunc('second', least(min(until), (TABLE recent))) AS until,
+  SELECT date_trunc('second', least(min(until), (TABLE recent), (TABLE unread))) AS until,
          -- A rare query is on schedule, but more than a day behind the topic's services or another query. Without it, the range would end at "ahead".
          min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours' OR current_at < services_until) AS rare_query,
          date_trunc('second', least(max(greatest(until, services_until)), (TABLE recent))) AS ahead,
          max(lookback) AS lookback,
-         coalesce(min(current_at), now()) AS current_at,
+         least(min(current_at), now(), (TABLE unread)) AS current_at,
          coalesce(min(until) FILTER (WHERE current_at IS NULL), now()) AS others_until
   FROM scheduled
 )

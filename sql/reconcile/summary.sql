@@ -15,7 +15,11 @@ SELECT s.n, s.state, c.events, c.stored, s.kind = 'pending' AS pending,
             WHEN s.state = 'published' AND :follows_own_key THEN NULL
             WHEN s.state LIKE 'unread%' AND first_watermark BETWEEN :dated_from AND now() - interval '3 hours'
               THEN s.next_step || format(' The oldest is from %s UTC, %s days ago.', to_char(first_watermark, 'YYYY-MM-DD HH24:MI'), round(extract(EPOCH FROM now() - first_watermark) / 86400, 1))
-            ELSE s.next_step END AS next_step,
+            ELSE s.next_step END
+         -- The extra day covers a run at another time of day.
+         || CASE WHEN (s.state = 'missing' OR s.state = 'unread and due' AND NOT :is_on_demand) AND first_watermark BETWEEN :dated_from AND CAST(:last_run_at AS timestamptz)
+                 THEN format(' If rows normally arrive this late, first set twinbox.produce.lookback=%sd.', ceil(extract(EPOCH FROM CAST(:last_run_at AS timestamptz) - first_watermark) / 86400) + 1)
+                 ELSE '' END AS next_step,
        CASE WHEN s.kind <> 'fault' THEN '{}' WHEN holders <> '{}' THEN holders[1 : (:limit)]
             ELSE ARRAY(SELECT name FROM event WHERE state = s.state ORDER BY name LIMIT :limit) END AS names,
        CASE WHEN s.kind <> 'fault' THEN 0 WHEN holders <> '{}' THEN cardinality(holders) ELSE c.events END AS named,

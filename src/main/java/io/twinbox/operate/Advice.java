@@ -47,6 +47,8 @@ public final class Advice {
             quote(folder),
             "pair",
             pair,
+            "lookback",
+            String.valueOf(row.get("advice_lookback")),
             "produce",
             produce,
             "reconcile",

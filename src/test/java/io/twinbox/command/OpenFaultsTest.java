@@ -3,6 +3,7 @@ package io.twinbox.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -231,5 +232,91 @@ class OpenFaultsTest extends TotalsTestBase {
     run("overview", "--json");
     assertThat(out.toString())
         .contains("1 " + state + ":", watermark.equals("arrived") ? age + ".0 days ago" : "");
+  }
+
+  /** The last run has read one row. Then the table got a row that is dated before that run. */
+  private void loadARowAfterTheRun(String schedule, int runDaysAgo, Duration rowAfterNewest)
+      throws IOException {
+    Instant run = Instant.parse(daysAgo(runDaysAgo));
+    Instant newest = run.minus(Duration.ofHours(15));
+    jdbc.update(
+        """
+        WITH run AS (
+          INSERT INTO produce_run (topic_name, source, backfill, started_at, finished_at, newest, watermark, since, until, max_bytes_billed)
+          SELECT 'orders', 'usage', '', at, at, CAST(? AS timestamptz), 'epoch', 'epoch', now(), 1 FROM CAST(? AS timestamptz) AS at
+          RETURNING newest)
+        INSERT INTO produce_watermark (topic_name, source, watermark) SELECT 'orders', 'usage', newest FROM run;
+        INSERT INTO twinbox_tick VALUES ('produce', 'orders', 'usage', ?, now(), CASE WHEN ? THEN now() + interval '20 days' END)
+        """,
+        newest.toString(),
+        run.toString(),
+        schedule,
+        !schedule.equals("on-demand"));
+    row("older", "EUR", "1", "1", newest.minus(Duration.ofDays(1)).toString());
+    row("read", "EUR", "1", "1", newest.toString());
+    published("older", run.toString(), true);
+    published("read", run.toString(), true);
+    row("loaded", "EUR", "1", null, newest.plus(rowAfterNewest).toString());
+  }
+
+  private void queryInItsOwnFolder() throws IOException {
+    Files.createDirectories(topicDir.resolve("usage"));
+    topicFile("usage/query.sql", QUERY);
+    topicFile("usage/topic.properties", "topic.name=orders\ntwinbox.source=usage");
+  }
+
+  private String advice() throws IOException {
+    return rows("overview", "advice").stream().filter(it -> !it.equals("null")).findFirst().get();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT1H, 0", "PT-30M, 0", "PT-2H, 2"})
+  void anOnDemandQueryRaisesNoAlarmForALateRowThatItsNextRunWillRead(Duration late, int alarms)
+      throws IOException {
+    query(QUERY);
+    loadARowAfterTheRun("on-demand", 5, late);
+    reconcile("--scheduled");
+    assertThat(out.toString())
+        .containsPattern(alarms == 0 ? "(?s)1  unread\n.*Balanced" : "(?s)1  missing.*lookback=2d");
+    assertThat(trouble()).hasSize(alarms);
+  }
+
+  @Test
+  void theLateRowOfAnOnDemandQueryIsDueAfterMaxWait() throws IOException {
+    query(QUERY);
+    topicFile("topic.properties", PROPERTIES + "twinbox.source=usage\ntwinbox.produce.max-wait=4d");
+    loadARowAfterTheRun("on-demand", 5, Duration.ofHours(1));
+    assertThat(troubleAfterANight()).containsExactly("ledger failed needs repair");
+    assertThat(advice()).contains("If they may be billed", "max-wait").doesNotContain("lookback");
+  }
+
+  @Test
+  void aConsumerDoesNotCompareALateRowBeforeOrAfterTheQuerysFolderHasFoundIt() throws IOException {
+    queryInItsOwnFolder();
+    loadARowAfterTheRun("on-demand", 1, Duration.ofHours(1));
+    reconcile("--scheduled");
+    assertThat(out.toString()).containsPattern("(?s)Balanced: .*, 2 groups.*1  unread");
+
+    // From now on, only the result of the query's folder keeps the row out of the comparison.
+    jdbc.execute("UPDATE produce_run SET newest = now()");
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  @Test
+  void aRowThatTheQueryOverlooksIsStillADifference() throws IOException {
+    query(QUERY + " AND customer <> 'loaded'");
+    loadARowAfterTheRun("on-demand", 3, Duration.ofHours(1));
+    assertThat(troubleAfterANight()).containsExactly("ledger/revenue different needs repair");
+  }
+
+  @Test
+  void withAScheduleTheAdvisedLookbackEndsTheAlarmForALateRow() throws IOException {
+    query(QUERY);
+    loadARowAfterTheRun("0 6 2 * * UTC", 5, Duration.ofHours(1));
+    assertThat(troubleAfterANight()).containsExactly("ledger failed needs repair");
+    assertThat(advice()).matches("[^`]*`twinbox.produce.lookback=2d`.*");
+
+    topicFile("topic.properties", PROPERTIES + "twinbox.source=usage\ntwinbox.produce.lookback=2d");
+    assertThat(troubleAfterANight()).isEmpty();
   }
 }
