@@ -1681,7 +1681,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
 --   Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
---   Defined in V20, V26, V38, V42, V51, V55, V59.
+--   Defined in V20, V26, V38, V42, V51, V55, V59, V62.
 
 -- twinbox_report_routes(its_process uuid, stopped text[], login text) RETURNS void
 --   Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.
@@ -1704,7 +1704,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_retire(its_name text, why text) RETURNS bigint
 --   Stops watching a consumer, or a query named TOPIC/SOURCE, until it runs again. Inbox keys, names and watermarks stay, so
 --   a return repeats nothing.
---   Defined in V57.
+--   Defined in V57, V62.
 
 -- twinbox_server(OUT server text, OUT timeline text) RETURNS record
 --   Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to

@@ -855,7 +855,7 @@ AS $$
   FROM (VALUES
     (1, state NOT IN ('dead', 'failing') OR state IS NULL, NULL, NULL),
     (2, part = 'outbox' AND state = 'dead', 'outbox-replay, outbox-discard', 'Pub/Sub has rejected these events too often. Fix the cause, and then replay the events.'),
-    (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected these events. They are retried automatically.'),
+    (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected these events. They are retried automatically, so fix the cause. Discard them only if they must never be published.'),
     (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'These messages arrived without a message key. Assign one and replay them, or discard those whose event is applied.'),
     (5, state = 'failing' AND call_state IN ('unknown', 'unknown, partly done'), 'inbox-replay, call-answer',
         'The calls of these messages may have been made. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
@@ -1017,7 +1017,7 @@ BEGIN
     WHEN it.seen_at > now() - interval '2 minutes'
       THEN 'it has been running in the last two minutes. Remove its folder from the deployment, wait, and try again'
     WHEN EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_name AND discarded_at IS NULL)
-      THEN 'it has stored messages. Deploy it again until it has applied them, or give them up with inbox-discard. The command failures lists those that have failed'
+      THEN 'it has stored messages. Deploy it again until it has applied them. Only if they must never be applied, give them up with inbox-discard --ids=all:stored'
     WHEN EXISTS (SELECT FROM transactional_inbox_call AS c WHERE consumer = its_name AND NOT waived AND (open_calls > 0 OR answer IS NOT NULL OR partly_done)
                    AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_name AND idempotency_key = c.idempotency_key))
       THEN 'it has begun calls whose messages are not applied. Deploy it again until it has finished them. If its subscription is gone, reconcile says how to deliver them again'

@@ -70,6 +70,10 @@ detailed (step, name, state, count, since, error, detail) AS (
   UNION ALL
   SELECT 1, source, 'next run', NULL, due_at, NULL, schedule FROM produce_schedule WHERE topic_name = :topic
 ),
+-- Nothing tries the stored messages of these consumers, so no other advice about those helps yet.
+abandoned AS (
+  SELECT name FROM detailed WHERE (step, state) = (4, 'not running') INTERSECT SELECT name FROM fact WHERE step = 4
+),
 proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
   SELECT 5, concat_ws('/', s.consumer, nullif(s.name, '')), CASE WHEN (s.name, s.state) = ('', 'balanced') THEN 'no faults' ELSE s.state END,
          nullif(v.differing, 0), coalesce(v.checked_at, s.unconfirmed_since),
@@ -86,9 +90,11 @@ proof (step, name, state, count, since, error, detail, folder, pair, cause) AS (
          s.consumer, coalesce(nullif(s.name, ''), 'events:' || s.consumer),
          CASE WHEN v.result = 'failed' THEN CASE WHEN s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'removed'
                                                  WHEN v.reason LIKE '% unread and due:%' THEN 'unread' ELSE 'faults' END
-              WHEN s.state = 'different' THEN NULL
+              WHEN s.state = 'different' THEN CASE WHEN s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'removed totals' END
+              WHEN s.state IN ('overdue', 'failed') AND s.consumer IN (TABLE abandoned) THEN 'abandoned'
               WHEN s.state IN ('overdue', 'failed') AND s.consumer IN (SELECT name FROM part WHERE is_missing) THEN 'not running'
-              WHEN (s.state, latest.result) = ('overdue', 'nothing compared') AND latest.findings IS NOT NULL THEN 'empty' END
+              WHEN (s.state, latest.result) = ('overdue', 'nothing compared') AND latest.findings IS NOT NULL
+                THEN CASE WHEN latest.reason LIKE '%No events were followed,%' THEN 'no outbox' ELSE 'empty' END END
   FROM reconcile_status() AS s
   LEFT JOIN reconcile_result AS v ON v.id = s.verdict
   LEFT JOIN reconcile_result AS latest ON latest.id = s.latest
@@ -99,8 +105,9 @@ all_facts AS (
   TABLE proof
   UNION ALL
   SELECT *, CASE step WHEN 1 THEN :topic || '/' || name ELSE name END, NULL,
-         CASE WHEN step = 2 AND state IN ('waiting', 'scheduled and due')
+         CASE WHEN step = 2 AND state IN ('waiting', 'failing', 'scheduled and due')
                AND NOT EXISTS (SELECT FROM twinbox_process WHERE part = 'dispatch' AND name = :topic AND seen_at > now() - interval '1 minute') THEN 'no dispatcher'
+              WHEN state IN ('not received', 'not running', 'dead', 'failing', 'held back', 'waiting') AND step > 2 AND name IN (TABLE abandoned) THEN 'abandoned'
               WHEN state IN ('not received', 'next run', 'last run')
                AND CASE step WHEN 1 THEN :topic || '/' || name ELSE name END IN (SELECT name FROM part WHERE is_missing) THEN 'not running' END
   FROM (SELECT *, NULL FROM fact UNION ALL TABLE detailed) AS fact
@@ -123,4 +130,4 @@ SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS s
        (SELECT string_agg(job, ' ') FROM twinbox_served AS s WHERE s.name = folder OR step = 5 AND (job, topic) = ('produce', :topic)) AS advice_served
 FROM all_facts AS fact
 -- Repairing events can also end a difference in amounts, so they come first.
-ORDER BY fact.step, (cause IN ('faults', 'unread')) IS NOT TRUE, name, state
+ORDER BY fact.step, (cause IN ('faults', 'unread')) IS NOT TRUE, name, state <> 'not running', state

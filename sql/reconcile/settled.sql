@@ -5,13 +5,13 @@ WITH source AS (
          -- read_at is the time up to which `produce` has read the source, except for rows that reached BigQuery late.
          max(started_at) FILTER (WHERE error IS NULL AND finished_at < :waiting_since) AS read_at,
          greatest(CAST(:lookback AS interval), (array_agg(watermark - since ORDER BY started_at DESC))[1]) AS lookback,
-         max(newest) AS newest_row, bool_and(newest <= greatest(since, '2000-01-01Z')) AS is_undated
+         bool_and(newest <= greatest(since, '2000-01-01Z')) AS is_undated
   FROM produce_run
   WHERE topic_name = :topic AND backfill = '' AND topic_name || '/' || source NOT IN (SELECT name FROM twinbox_part WHERE part = 'produce' AND is_retired)
   GROUP BY source
   UNION ALL
   -- A query that waits for its first run has read nothing, and is not behind.
-  SELECT source, NULL, 'epoch', CAST(:lookback AS interval), NULL, NULL
+  SELECT source, NULL, 'epoch', CAST(:lookback AS interval), NULL
   FROM produce_schedule AS s
   WHERE topic_name = :topic AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source, backfill) = (s.topic_name, s.source, ''))
 ),
@@ -63,7 +63,8 @@ recent AS (
 -- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that a nightly `reconcile` has
 -- found since that run. It may take three days to load and find one, so until then stop after the newest row that was read.
 unread AS (
-  SELECT least(min(nightly.until), greatest((SELECT max(newest_row) + interval '1 second' FROM source), (SELECT until FROM services), now() - interval '3 days'))
+  SELECT least(min(nightly.until), greatest((SELECT max(newest) + interval '1 second' FROM produce_run WHERE topic_name = :topic AND backfill = ''),
+                                            (SELECT until FROM services), now() - interval '3 days'))
   FROM source
   JOIN produce_schedule AS s USING (source)
   LEFT JOIN reconcile_result AS nightly

@@ -28,9 +28,10 @@ SELECT s.n, s.state, c.events, c.stored, s.kind = 'pending' AS pending,
             WHEN s.state IN ('missing', 'unread and due', 'rejected', 'lost', 'not expected') THEN coalesce(first_watermark, 'epoch') END AS open_since,
        CASE WHEN is_unsafe IS NOT TRUE THEN CAST(:program AS text) END || ' ' || CASE s.state
          WHEN 'unread and due' THEN 'produce'
-         -- Suggest a backfill of whole days, because the topic's query may filter by a DATE column.
+         -- Suggest a backfill of whole days, because the topic's query may filter by a DATE column. Nobody has approved the rows after an on-demand run.
          WHEN 'missing' THEN format('backfill --from=%s --until=%s', to_char(greatest(date_trunc('day', first_watermark), beginning), iso),
-                                    to_char(least(date_trunc('day', last_watermark) + interval '1 day', now()), iso))
+                                    to_char(least(date_trunc('day', last_watermark) + interval '1 day', now(),
+                                                  CASE WHEN :is_on_demand THEN CAST(:last_run_at AS timestamptz) END), iso))
          -- The column "ids" is NULL above 100 events, which keeps the suggested repair command short.
          -- The command then covers all dead events, all changed rows, or all events that were published in the same period.
          WHEN 'dead' THEN concat('outbox-replay --reason=reconcile', ' --ids=' || ids)

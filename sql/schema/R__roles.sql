@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V61. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V62. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -144,7 +144,8 @@ BEGIN
     pubsub_outbox_queue, pubsub_outbox_status, pubsub_outbox_backlog, produce_watermark, produce_watermark_status, produce_run, twinbox_audit
     TO twinbox_read;
   IF to_regrole('twinbox_operate') IS NOT NULL THEN
-    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call, twinbox_request TO twinbox_operate;
+    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call, twinbox_request,
+      transactional_inbox_consumer, twinbox_process TO twinbox_operate;
   END IF;
 END
 $$;

@@ -86,7 +86,8 @@ final class EventVerdict {
     }
     Map<String, Object> columns = new HashMap<>();
     // Such a run may have missed an earlier fault, so it must not resolve it.
-    boolean isPartial = until != null || settled.count("waiting") > 0 || isUnprovable;
+    boolean isBlind = settled.is("had_faults") && !facts.containsKey("findings");
+    boolean isPartial = until != null || settled.count("waiting") > 0 || isUnprovable || isBlind;
     columns.put("unsettled", isPartial ? 1 : 0);
     Result result = Result.BALANCED;
     if (folder.error != null) {

@@ -116,7 +116,12 @@ final class ReconciledFolder implements AutoCloseable {
           && settled.is("receives_all")) {
         readNothing = true;
         notes.add(
-            "If its events come from elsewhere, set twinbox.subscription.receives-all=false.");
+            "Add totals, or run reconcile with both databases (docs/restore.md#two-databases).");
+        // Events that carry an outbox_id come from an outbox, where reconcile can find lost ones.
+        if (hasOwnKey(settings)) {
+          notes.add(
+              "Only if Twinbox does not publish its events, set twinbox.subscription.receives-all=false instead.");
+        }
       }
       EventVerdict events = new EventVerdict(this, settled, inbox);
       events.record(ledger, until, scheduled, !pairs.isEmpty());

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.config.SettingNames;
 import io.twinbox.database.Pause;
 import io.twinbox.database.SqlResources;
 import java.io.IOException;
@@ -34,6 +35,14 @@ class AdviceTest extends CommandTestBase {
     assertThat(Pattern.compile("`twinbox (.+?)`").matcher(texts).results())
         .isNotEmpty()
         .allMatch(command -> line.parseArgs(command.group(1).split(" ")).hasSubcommand());
+  }
+
+  @Test
+  void aStepThatGivesSomethingUpIsNeverFirstAndSaysWhenItIsRight() {
+    assertThat(SettingNames.load("io/twinbox/operate/advice.properties").values())
+        .map(text -> text.toString().split("Only if", 2)[0])
+        .noneMatch(String::isBlank)
+        .noneMatch(Pattern.compile("reconcile-accept|-discard|receives-all").asPredicate());
   }
 
   @Test

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,35 @@ class OpenFaultsTest extends TotalsTestBase {
     assertThat(jdbc.queryForList("SELECT reason FROM reconcile_result", String.class))
         .asString()
         .contains("end that alarm with reconcile-accept --name=events:ledger");
+  }
+
+  @Test
+  void aConsumerWithItsOwnDatabaseIsNotAdvisedToExpectFewerEvents() throws IOException {
+    Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
+    Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
+    jdbc.execute(
+        """
+        DELETE FROM reconcile_pair;
+        INSERT INTO reconcile_pair VALUES ('ledger', '', now() - interval '9 days');
+        INSERT INTO transactional_inbox VALUES ('ledger', gen_random_uuid())
+        """);
+    assertThat(troubleAfterANight()).containsExactly("ledger overdue needs repair");
+    assertThat(rows("overview", "error", "advice"))
+        .noneMatch(it -> it.contains("receives-all"))
+        .anyMatch(it -> it.matches(".*Add totals .*both databases.*reconcile-accept.*"));
+
+    topicFile("topic.properties", PROPERTIES + "twinbox.consume.key=payload.id\n");
+    troubleAfterANight();
+    assertThat(rows("overview", "error")).anyMatch(it -> it.contains("receives-all=false"));
+  }
+
+  @Test
+  void aRunThatCannotReachTheOutboxDoesNotEndTheAlarmForALoss() throws IOException {
+    lose("lost");
+    assertThat(troubleAfterANight()).contains("ledger failed needs repair");
+    // This is all that the nightly run sees if the outbox is in another database.
+    jdbc.execute("DELETE FROM pubsub_outbox_done; DELETE FROM pubsub_outbox");
+    assertThat(troubleAfterANight()).contains("ledger failed needs repair");
   }
 
   @Test
@@ -202,6 +233,19 @@ class OpenFaultsTest extends TotalsTestBase {
 
     assertThat(result("--scheduled")).as("%s %s", out, err).isEqualTo("failed");
     assertThat(trouble()).singleElement().asString().startsWith("ledger/revenue failed");
+  }
+
+  @Test
+  void theBackfillForAMissingRowEndsAtTheLastOnDemandRun() throws IOException {
+    query(QUERY);
+    Instant run = now.truncatedTo(ChronoUnit.DAYS).minus(Duration.ofHours(36));
+    runFiveDaysAgo("20 days");
+    jdbc.execute("UPDATE twinbox_tick SET schedule = 'on-demand', due_at = NULL");
+    jdbc.update("UPDATE produce_run SET started_at = ?", Timestamp.from(run));
+    jdbc.update("UPDATE produce_watermark SET watermark = ?", Timestamp.from(run));
+    row("missing", "EUR", "1", null, run.minusSeconds(7200).toString());
+    reconcile();
+    assertThat(out.toString()).containsPattern("backfill --from=.+T00:00.+ --until=.+T12:00:00");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.twinbox.database.SqlResources;
 import java.io.IOException;
@@ -65,6 +66,67 @@ class RetireTest extends CommandTestBase {
     assertThat(commit("retire --name=" + name)).isOne();
     assertThat(err.toString()).contains(reason);
     assertThat(count("twinbox_retirement")).isZero();
+  }
+
+  @Test
+  void theAdviceForARemovedConsumerReachesItsHeldBackMessages() throws IOException {
+    useMaintainRole();
+    jdbc.execute(
+        """
+        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, failures, ordering_key, due_at)
+        SELECT consumer, 'K' || n, 'm' || n, '', '{}', 'no', 1, 1, n % 3, CASE n WHEN 1 THEN now() WHEN 2 THEN 'infinity' WHEN 3 THEN 'infinity' END
+        FROM generate_series(1, 30) AS n, unnest('{gone, other}'::text[]) AS consumer
+        """);
+    assertThat(rows("overview --consumer=gone", "name", "state", "advice"))
+        .filteredOn(it -> it.startsWith("gone"))
+        .hasSize(5)
+        .allMatch(it -> it.matches(".*not running, so .* Only if .*--ids=all:stored.* retire .*"))
+        .first(STRING)
+        .startsWith("gone not running");
+    assertThat(commit("retire --name=gone")).isOne();
+    assertThat(err.toString()).contains("--ids=all:stored");
+
+    jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now()");
+    assertThat(commit("inbox-discard --consumer=gone --ids=all:stored")).isOne();
+    assertThat(err.toString()).contains("has been running");
+    jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now() - interval '1 hour'");
+    assertThat(repair("inbox-discard --consumer=gone --ids=all:stored")).contains("30");
+    repair("retire --name=gone");
+    assertThat(count("inbox_message WHERE consumer = 'other' AND state <> 'discarded'"))
+        .isEqualTo(30);
+  }
+
+  @Test
+  void theAdviceForARemovedTopicEndsWithDiscardingAllItsEvents() throws IOException {
+    useMaintainRole();
+    jdbc.execute(
+        """
+        SELECT outbox_put(topic, 'now'), outbox_schedule(topic, 'later', due_at => now() + n * interval '1 day', event_key => 'K' || n)
+        FROM generate_series(1, 2) AS n, unnest('{removed, other}'::text[]) AS topic;
+        UPDATE pubsub_outbox_scheduled SET due_at = now() - interval '1 hour', scheduled_at = now() - interval '1 day' WHERE event_key = 'K1'
+        """);
+    assertThat(rows("overview --topic=removed", "advice"))
+        .anyMatch(it -> it.matches(".*start it.* Only if .*--ids=all:unpublished[^.]+undone\\."));
+
+    jdbc.execute(
+        "INSERT INTO twinbox_process (id, part, name, process) VALUES (gen_random_uuid(), 'dispatch', 'removed', 'p')");
+    assertThat(commit("outbox-discard --topic=removed --ids=all:unpublished")).isOne();
+    jdbc.execute("DELETE FROM twinbox_process");
+    repair("outbox-discard --topic=removed --ids=all:unpublished");
+    assertThat(rows("overview --topic=removed")).isEmpty();
+    assertThat(rows("overview --topic=other", "count")).containsExactly("1", "1", "2");
+  }
+
+  @Test
+  void aKeyThatReadsLikeAllStillSelectsOnlyItsOwnMessageOrEvent() {
+    jdbc.execute(STORE + ";" + STORE.replace("'K', 'm'", "'all:stored', 'n'"));
+    repair("inbox-discard --consumer=gone --ids=all:stored");
+    assertThat(count("inbox_message WHERE state <> 'discarded' AND key = 'K'")).isOne();
+
+    jdbc.execute(
+        "SELECT outbox_put('orders', 'p', event_key => unnest('{K, all:unpublished}'::text[]))");
+    repair("outbox-discard --ids=all:unpublished");
+    assertThat(count("pubsub_outbox_queue")).isOne();
   }
 
   @Test

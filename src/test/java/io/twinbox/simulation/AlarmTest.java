@@ -26,6 +26,7 @@ class AlarmTest {
   private static final Switchboard SWITCHBOARD = new Switchboard();
   private static LocalPostgres postgres;
   private static Database database;
+  private static Database otherDatabase;
 
   @TempDir private Path root;
 
@@ -36,6 +37,7 @@ class AlarmTest {
     postgres = LocalPostgres.startWithoutDurability();
     Database.createTemplate(postgres);
     database = new Database(postgres, "life");
+    otherDatabase = new Database(postgres, "other");
   }
 
   @AfterAll
@@ -69,7 +71,7 @@ class AlarmTest {
   }
 
   private Set<Life.Incident> live(long seed) throws IOException {
-    try (Project project = new Project(root.resolve("seed" + seed), database)) {
+    try (Project project = new Project(root.resolve("seed" + seed), database, otherDatabase)) {
       Life life = new Life(project, seed);
       try {
         life.live();

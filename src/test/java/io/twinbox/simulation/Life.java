@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
@@ -45,7 +46,10 @@ final class Life {
     OTHER_PUBLISHER,
     OUTAGE,
     FAILURE_BY_HAND,
-    ROW_WITHOUT_KEY
+    ROW_WITHOUT_KEY,
+    OWN_DATABASE,
+    BROKEN_CONSUMER,
+    REMOVED_TOPIC
   }
 
   final Set<Incident> incidents = new TreeSet<>();
@@ -116,6 +120,7 @@ final class Life {
   private void addTopic(String schedule) throws IOException {
     Source source = new Source(name("source"), name("topic"), schedule, project.now);
     source.isQuiet = random.nextInt(10) == 0;
+    source.isLoadedNightly = schedule != null && random.nextBoolean();
     project.deploy(source);
     addLedger(source);
   }
@@ -133,12 +138,17 @@ final class Life {
   }
 
   private void work(int day) {
-    for (Source source : project.running(Source.class)) {
+    for (Source source : project.all(Source.class)) {
+      if (source.pod == null) {
+        continue;
+      }
       if (Project.ON_DEMAND.equals(source.schedule) && !source.isForgotten && day % 7 == 6) {
         source.pod.produce("produce");
       }
+      // The rows of a nightly load are dated before a run of the same day.
+      Duration age = Duration.ofHours(source.isLoadedNightly && day > 0 ? 20 : 0);
       if (!source.isQuiet && random.nextInt(3) > 0) {
-        project.place(source, project.now, source.topic);
+        project.place(source, project.now.minus(age), source.topic);
       }
     }
     project.running(Part.class).forEach(it -> it.pod.maintain());
@@ -216,6 +226,9 @@ final class Life {
         project.withoutKey.add(project.place((Source) part, project.now, ""));
         project.load((Source) part);
       }
+      case OWN_DATABASE -> consumeFromAnotherDatabase();
+      case BROKEN_CONSUMER -> breakHandler((Ledger) part);
+      case REMOVED_TOPIC -> removeTopicWithScheduledEvents();
     }
     return true;
   }
@@ -223,7 +236,7 @@ final class Life {
   private boolean fits(Incident incident, Part part) {
     String schedule = part instanceof Source source ? source.schedule : null;
     boolean isFirst = !incidents.contains(incident);
-    boolean isPlain = !part.topic.startsWith("mixed");
+    boolean isPlain = !part.topic.startsWith("mixed") && !part.isElsewhere;
     return isPlain
         && switch (incident) {
           case MISSPELT_TOPIC -> part instanceof Source && schedule == null && isFirst;
@@ -235,7 +248,7 @@ final class Life {
                       .minus(Duration.ofDays(3))
                       .isAfter((Instant) part.settings.get("twinbox.produce.from"));
           case FORGOTTEN_QUERY -> Project.ON_DEMAND.equals(schedule);
-          case RARE_QUERY, OTHER_PUBLISHER -> isFirst;
+          case RARE_QUERY, OTHER_PUBLISHER, OWN_DATABASE, REMOVED_TOPIC -> isFirst;
           case LOST_EVENT ->
               part instanceof Ledger ledger && (!ledger.hasFilter || ledger.hasTotals());
           case TENFOLD, ENDLESS_TOTALS, FAILURE_BY_HAND ->
@@ -250,7 +263,11 @@ final class Life {
                       .orders.stream().allMatch(it -> project.published.contains(it.number()));
           case NEW_CONSUMER -> part instanceof Source && project.parts.size() < 7;
           case ROW_WITHOUT_KEY -> schedule != null;
-          case RETURN, OUTAGE -> true;
+          case BROKEN_CONSUMER ->
+              part instanceof Ledger
+                  && Stream.of(project.sourcesOf(part)).anyMatch(it -> it.schedule == null);
+          case RETURN -> !(part instanceof Ledger ledger && ledger.isGivenUp);
+          case OUTAGE -> true;
         };
   }
 
@@ -267,6 +284,40 @@ final class Life {
 
   private void bookTenfold(Part ledger) {
     project.database.jdbc.update("INSERT INTO simulation.faulty_handler VALUES (?)", ledger.name);
+  }
+
+  /** The consumer has no totals, and loses its second event. */
+  private void consumeFromAnotherDatabase() throws IOException {
+    Source service = new Source(name("source"), name("topic"), null, project.now);
+    service.isElsewhere = true;
+    project.deploy(service);
+    Ledger ledger = new Ledger(name("ledger"), service.topic, false, false);
+    ledger.settings.put("twinbox.produce.from", project.now);
+    project.deploy(ledger);
+    project.place(service, project.now, service.topic);
+    project.flow();
+    ledger.losesNext = true;
+    project.place(service, project.now, service.topic);
+  }
+
+  /** The first message of each ordering key fails, and holds back the others. */
+  private void breakHandler(Ledger ledger) {
+    ledger.hasBeenBroken = true;
+    project.database.jdbc.update(
+        "INSERT INTO simulation.faulty_handler VALUES (?)", "broken " + ledger.name);
+    Source service = project.sourcesOf(ledger)[0];
+    for (int i = 0; i < 12; i++) {
+      project.place(service, project.now, service.topic);
+    }
+  }
+
+  private void removeTopicWithScheduledEvents() throws IOException {
+    Part topic = new Part("reminders", "reminders");
+    project.deploy(topic);
+    project.database.jdbc.queryForList(
+        "SELECT outbox_schedule('reminders', 'due', due_at => now() + n * interval '1 day', event_key => 'K' || n) FROM generate_series(1, 150) AS n");
+    project.remove(topic);
+    project.parts.remove(topic);
   }
 
   /** The rare query has run once. From then on, the handler books tenfold. */
@@ -313,8 +364,18 @@ final class Life {
   /** Checks the third promise. */
   private void repair() throws Exception {
     alarms++;
+    for (Ledger ledger : project.running(Ledger.class)) {
+      // A broken consumer may also be down by the time that somebody looks, or removed for good.
+      if (project.isBroken(ledger) && random.nextInt(3) > 0) {
+        ledger.isGivenUp = random.nextInt(3) > 0;
+        project.remove(ledger);
+        project.passUntil(project.now.plus(Duration.ofMinutes(31)));
+      }
+    }
     compareViews(true);
+    Set<Integer> unapproved = new Truth(project).unapproved;
     operator.repairEverything();
+    assertThat(unapproved).as("Unapproved orders").noneMatch(project.published::contains);
     project.all(Source.class).forEach(it -> it.isForgotten = false);
     reported = Set.of();
     mayBeRedUntil = Instant.MIN;

@@ -18,6 +18,7 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,7 +65,23 @@ final class OnCall {
     String error = row.get("error").asText();
     List<String> names = List.of(row.get("name").asText().split("/"));
     Part part = project.parts.stream().filter(it -> names.contains(it.name)).findAny().orElse(null);
-    if (advice.contains("misspelt")) {
+    boolean isGivenUp = part instanceof Ledger ledger && ledger.isGivenUp;
+    if (names.contains("reminders") || isGivenUp) {
+      giveUp(part, advice);
+    } else if (advice.contains("nothing tries its stored messages")) {
+      project.deploy(part);
+    } else if (advice.contains("twinbox failures")) {
+      mendHandler((Ledger) part, advice);
+    } else if (advice.contains("Add totals")) {
+      ((Ledger) part).compareWith(project.sourcesOf(part));
+      project.deploy(part);
+      run(command("reconcile", advice));
+      repairWithBothDatabases(advice);
+    } else if (advice.contains("both databases")
+        && project.hasOwnDatabase(part)
+        && repairWithBothDatabases(advice)) {
+      project.tell("has repaired events");
+    } else if (advice.contains("misspelt")) {
       String topic = find("topic.name=(\\w+)", advice);
       Part bridge = new Part(topic, topic);
       bridge.settings.put(
@@ -72,6 +89,10 @@ final class OnCall {
       project.deploy(bridge);
     } else if (advice.contains("twinbox retire")) {
       retire(part, row);
+    } else if (advice.contains("deploy the query with")) {
+      part.settings.put("twinbox.produce.lookback", find("lookback=(\\w+)", advice));
+      project.deploy(part);
+      reconcile(part, advice);
     } else if (advice.contains("emit them with")) {
       run(command("produce", advice));
       reconcile(part, advice);
@@ -84,14 +105,52 @@ final class OnCall {
       // A run by hand has no deadline, so mend endless totals before any other repair.
       part.files.replaceAll((name, text) -> text.replace(Life.ENDLESS, ""));
       project.deploy(part);
-    } else if (error.contains("no events of this topic") && advice.contains("as it should be")) {
-      // So far, all events of this consumer were published under a misspelt name.
-      commit("reconcile-accept", advice);
     } else if (error.contains("a topic of its own") && moveRareQuery(error, (Ledger) part)) {
       project.tell("has moved the rare query");
     } else {
       reconcile(part, advice);
     }
+  }
+
+  /** Takes the steps that are right only if something was removed on purpose. */
+  private void giveUp(Part part, String advice) {
+    List<String> commands = all("`(twinbox .+?)`", find("(?i)if [^.]+ on purpose(.+)", advice));
+    assertThat(commands).isNotEmpty();
+    for (String command : commands) {
+      Terminal.Result result = run(command + " --yes");
+      if (command.contains("retire") && result.exitCode() == 0) {
+        part.isRetired = true;
+      } else if (result.exitCode() != 0) {
+        assertThat(result.err()).contains("still open");
+      }
+    }
+  }
+
+  private void mendHandler(Ledger ledger, String advice) {
+    project.database.jdbc.update(
+        "DELETE FROM simulation.faulty_handler WHERE consumer = ?", "broken " + ledger.name);
+    for (JsonNode group : run(command("failures", advice) + " --json").json()) {
+      String repair = "twinbox %s --consumer=%s --ids=%s --reason=WHY --yes";
+      String first = group.get("repairs").asText().split(",", 2)[0];
+      run(repair.formatted(first, ledger.name, group.get("group").asText()));
+    }
+  }
+
+  /** Returns whether there was something to repair. */
+  private boolean repairWithBothDatabases(String advice) {
+    Map<String, Object> both = project.withBothDatabases();
+    String reconcile = find("`(twinbox reconcile [^`]+)`[^`]+both databases", advice);
+    return repair(run(reconcile, both).out(), both);
+  }
+
+  /** Runs the repairs in the output of reconcile, and returns whether it has any. */
+  private boolean repair(String out, Map<String, Object> environment) {
+    List<String> repairs = all("To repair them, run:\\s+(.+)", out);
+    for (String repair : repairs) {
+      String command = repair + (repair.contains("--reason") ? " --yes" : "");
+      assertThat(run(command, environment).exitCode()).isZero();
+    }
+    return !repairs.isEmpty();
   }
 
   private void correctRows(Source source) {
@@ -112,18 +171,10 @@ final class OnCall {
   }
 
   private void reconcile(Part part, String advice) {
-    Terminal.Result result = run(command("reconcile", advice));
+    Terminal.Result result = run(find("`(twinbox reconcile [^`]+ --scheduled)`", advice));
     String out = result.out();
-    List<String> repairs =
-        Pattern.compile("To repair them, run:\\s+(.+)")
-            .matcher(out)
-            .results()
-            .map(it -> it.group(1))
-            .toList();
-    if (!repairs.isEmpty()) {
-      for (String repair : repairs) {
-        assertThat(run(repair + (repair.contains("--reason") ? " --yes" : "")).exitCode()).isZero();
-      }
+    if (repair(out, project.environment)) {
+      project.tell("has repaired events");
     } else if (out.contains("Correct them in BigQuery")) {
       correctRows((Source) part);
     } else if (advice.contains("--name=events:")
@@ -173,10 +224,7 @@ final class OnCall {
     own.compareWith(rare);
     project.deploy(own);
     deploy(rare, true);
-    ledger.compareWith(
-        project.all(Source.class).stream()
-            .filter(it -> it.topic.equals(ledger.topic))
-            .toArray(Source[]::new));
+    ledger.compareWith(project.sourcesOf(ledger));
     project.deploy(ledger);
     return true;
   }
@@ -208,6 +256,10 @@ final class OnCall {
     return match.group(1);
   }
 
+  private static List<String> all(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(it -> it.group(1)).toList();
+  }
+
   private Source source(String name) {
     return project.all(Source.class).stream()
         .filter(it -> it.name.equals(name))
@@ -216,11 +268,15 @@ final class OnCall {
   }
 
   Terminal.Result run(String command) {
+    return run(command, project.environment);
+  }
+
+  private Terminal.Result run(String command, Map<String, Object> environment) {
     project.tick();
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int exitCode =
-        Commands.line(TopicSettings.read(project.root, project.environment), this::produce, null)
+        Commands.line(TopicSettings.read(project.root, environment), this::produce, null)
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(

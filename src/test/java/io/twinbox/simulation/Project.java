@@ -55,6 +55,9 @@ final class Project implements AutoCloseable {
     Pod pod;
     boolean isRetired;
 
+    /** Whether it belongs to another project, with a database and an uptime path of its own. */
+    boolean isElsewhere;
+
     Part(String name, String topic) {
       this.name = name;
       this.topic = topic;
@@ -66,6 +69,7 @@ final class Project implements AutoCloseable {
     final String schedule;
     final List<Order> orders = new ArrayList<>();
     boolean isQuiet;
+    boolean isLoadedNightly;
     boolean isForgotten;
 
     Source(String name, String topic, String schedule, Instant from) {
@@ -91,6 +95,8 @@ final class Project implements AutoCloseable {
     Instant began;
     boolean isStopped;
     boolean losesNext;
+    boolean hasBeenBroken;
+    boolean isGivenUp;
 
     Ledger(String name, String topic, boolean hasOwnKey, boolean hasFilter) {
       super(name, topic);
@@ -131,6 +137,7 @@ final class Project implements AutoCloseable {
 
   final Path root;
   final Database database;
+  private final Database otherDatabase;
   final LocalBigQuery bigQuery = LocalBigQuery.start("simulation");
   final List<Part> parts = new ArrayList<>();
   final List<Order> orders = new ArrayList<>();
@@ -141,10 +148,12 @@ final class Project implements AutoCloseable {
   Instant now = Instant.parse("2026-01-10T11:00:00Z");
   private int lastMessageId;
 
-  Project(Path root, Database database) {
+  Project(Path root, Database database, Database otherDatabase) {
     this.root = root;
     this.database = database;
+    this.otherDatabase = otherDatabase;
     database.empty();
+    otherDatabase.empty();
     tick();
     // The Pub/Sub address is a placeholder, because no simulated pod has a Pub/Sub client.
     environment.put("pubsub.emulator.host", bigQuery.url().replace("http://", ""));
@@ -154,6 +163,35 @@ final class Project implements AutoCloseable {
         "spring.datasource.url", Switchboard.add("commands", () -> database.connect(null)));
     environment.put("spring.datasource.username", LocalPostgres.USER);
     environment.put("spring.datasource.password", LocalPostgres.PASSWORD);
+  }
+
+  /** Returns the settings of a command that connects to the other project's outbox too. */
+  Map<String, Object> withBothDatabases() {
+    Map<String, Object> both = new HashMap<>(environment);
+    for (String name : List.of("url", "username", "password")) {
+      both.put("twinbox.reconcile.inbox." + name, environment.get("spring.datasource." + name));
+    }
+    both.put("spring.datasource.url", Switchboard.add("other", () -> otherDatabase.connect(null)));
+    return both;
+  }
+
+  private Database databaseOf(Part part) {
+    return part.isElsewhere ? otherDatabase : database;
+  }
+
+  boolean hasOwnDatabase(Part part) {
+    return parts.stream().anyMatch(it -> it.isElsewhere && it.topic.equals(part.topic));
+  }
+
+  boolean isBroken(Ledger ledger) {
+    String broken = "SELECT FROM simulation.faulty_handler WHERE consumer = 'broken ' || ?";
+    return !database.jdbc.queryForList(broken, ledger.name).isEmpty();
+  }
+
+  Source[] sourcesOf(Part part) {
+    return all(Source.class).stream()
+        .filter(it -> it.topic.equals(part.topic))
+        .toArray(Source[]::new);
   }
 
   private static String file(String name) {
@@ -166,11 +204,12 @@ final class Project implements AutoCloseable {
 
   void tick() {
     now = now.plusMillis(1);
+    parts.stream().filter(it -> it.isElsewhere).forEach(it -> otherDatabase.setClock(now));
     database.setClock(now);
   }
 
   <T extends Part> List<T> running(Class<T> kind) {
-    return all(kind).stream().filter(it -> it.pod != null).toList();
+    return all(kind).stream().filter(it -> it.pod != null && !it.isElsewhere).toList();
   }
 
   <T extends Part> List<T> all(Class<T> kind) {
@@ -185,7 +224,8 @@ final class Project implements AutoCloseable {
     }
     part.settings.putAll(Map.of("topic.name", part.topic, "twinbox.edition", "0.10"));
     tell("deploy %s with %s".formatted(part.settings, part.files.keySet()));
-    Path dir = Files.createDirectories(root.resolve("topics").resolve(part.name));
+    Path project = part.isElsewhere ? root.resolveSibling(root.getFileName() + "-other") : root;
+    Path dir = Files.createDirectories(project.resolve("topics").resolve(part.name));
     Files.write(
         dir.resolve("topic.properties"),
         part.settings.entrySet().stream().map(Object::toString).toList());
@@ -200,7 +240,7 @@ final class Project implements AutoCloseable {
     Map<String, Object> settings = new HashMap<>(environment);
     settings.putAll(Map.of("twinbox.routes", part.routes, "twinbox.reconcile.scheduled", true));
     tick();
-    part.pod = new Pod(part.name, dir, () -> database, settings);
+    part.pod = new Pod(part.name, dir, () -> databaseOf(part), settings);
     part.pod.publisher = events -> publish(events, part);
     part.pod.start();
     part.isRetired = false;
@@ -229,11 +269,14 @@ final class Project implements AutoCloseable {
     source.orders.add(order);
     load(source);
     if (source.schedule == null) {
-      database.jdbc.queryForList(
-          "SELECT outbox_put(?, CAST(? AS text), event_key => ?)",
-          topic,
-          order.payload(),
-          "" + order.number);
+      databaseOf(source)
+          .jdbc
+          .queryForList(
+              "SELECT outbox_put(?, CAST(? AS text), event_key => ?, ordering_key => ?)",
+              topic,
+              order.payload(),
+              "" + order.number,
+              "customer-" + order.number % 3);
     }
     return order;
   }
@@ -317,12 +360,13 @@ final class Project implements AutoCloseable {
     flow();
   }
 
-  private void flow() {
+  void flow() {
     tick();
-    for (Part part : running(Part.class)) {
+    for (Part part : parts) {
       String queued = "SELECT FROM pubsub_outbox_queue WHERE topic_name = ?";
-      while (part.routes.contains("dispatch")
-          && !database.jdbc.queryForList(queued, part.topic).isEmpty()) {
+      while (part.pod != null
+          && part.routes.contains("dispatch")
+          && !databaseOf(part).jdbc.queryForList(queued, part.topic).isEmpty()) {
         part.pod.dispatch();
       }
     }
@@ -332,6 +376,9 @@ final class Project implements AutoCloseable {
           it ->
               it.getPublishTime().getSeconds() < oldest
                   || (!ledger.isStopped && ledger.pod.deliver(it)));
+      while (ledger.hasBeenBroken && ledger.pod.attemptStored()) {
+        tick();
+      }
     }
     tick();
   }
@@ -367,7 +414,7 @@ final class Project implements AutoCloseable {
 
   @Override
   public void close() {
-    running(Part.class).forEach(it -> it.pod.close());
+    parts.stream().filter(it -> it.pod != null).forEach(it -> it.pod.close());
     bigQuery.close();
   }
 }

@@ -1,7 +1,9 @@
 package io.twinbox.simulation;
 
+import static java.util.Comparator.naturalOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Comparators;
 import io.twinbox.simulation.Project.Ledger;
 import io.twinbox.simulation.Project.Order;
 import io.twinbox.simulation.Project.Part;
@@ -10,44 +12,36 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.springframework.boot.convert.DurationStyle;
 
 /** What is really wrong in a project, going by its orders and bookings, and not by any alarm. */
 final class Truth {
-  private static final Duration LOOKBACK = Duration.ofHours(1);
-
   /**
    * Everything that is wrong. The value is false if docs/guarantees.md promises no alarm for it.
    */
   final Map<String, Boolean> wrong = new TreeMap<>();
 
-  private final Map<Source, Instant> dueBefore = new HashMap<>();
+  /** The orders of on-demand queries that no repair may bill. */
+  final Set<Integer> unapproved = new HashSet<>();
+
+  private final Map<Source, Instant> comparedBefore = new HashMap<>();
 
   Truth(Project project) {
     for (Source source : project.all(Source.class)) {
-      Timestamp run =
-          project.database.jdbc.queryForObject(
-              "SELECT coalesce(max(started_at), 'epoch') FROM produce_run WHERE source = ? AND backfill = '' AND error IS NULL",
-              Timestamp.class,
-              source.name);
-      dueBefore.put(
-          source, source.schedule == null ? project.now : run.toInstant().minus(LOOKBACK));
+      findUnbilled(project, source);
       if (project.running(Source.class).stream()
           .anyMatch(it -> it != source && it.topic.equals(source.topic))) {
         wrong.put(source.topic + " has a frequent and a rare query", false);
       }
     }
-    for (Order order : project.orders) {
-      boolean hasWaited =
-          Project.ON_DEMAND.equals(order.source().schedule)
-              && order.at().plus(Project.MAX_WAIT).isBefore(project.now);
-      if (!project.published.contains(order.number()) && !order.source().isRetired) {
-        if (isDue(order) || hasWaited || project.withoutKey.contains(order)) {
-          wrong.put("order %d is unbilled".formatted(order.number()), true);
-        }
-      }
+    String due = "SELECT FROM pubsub_outbox_scheduled WHERE due_at < now()";
+    if (!project.database.jdbc.queryForList(due).isEmpty()) {
+      wrong.put("scheduled events are overdue", true);
     }
     for (Part part : project.parts) {
       if (!part.isRetired) {
@@ -64,11 +58,45 @@ final class Truth {
     }
   }
 
-  private boolean isDue(Order order) {
-    return order.at().isBefore(dueBefore.get(order.source()));
+  private void findUnbilled(Project project, Source source) {
+    Map<String, Object> runs =
+        project.database.jdbc.queryForMap(
+            "SELECT coalesce(max(started_at), 'epoch') AS at, coalesce(max(newest), 'epoch') AS newest FROM produce_run WHERE source = ? AND backfill = '' AND error IS NULL",
+            source.name);
+    Duration lookback =
+        DurationStyle.detectAndParse(
+            (String) source.settings.getOrDefault("twinbox.produce.lookback", "1h"));
+    Instant run = ((Timestamp) runs.get("at")).toInstant();
+    Instant nextRunReadsFrom = ((Timestamp) runs.get("newest")).toInstant().minus(lookback);
+    Instant dueBefore = source.schedule == null ? project.now : run.minus(lookback);
+    List<Order> unread =
+        source.orders.stream().filter(it -> !project.published.contains(it.number())).toList();
+    Instant oldest = unread.stream().map(Order::at).min(naturalOrder()).orElse(project.now);
+    comparedBefore.put(source, Comparators.min(dueBefore, oldest));
+
+    if (Project.ON_DEMAND.equals(source.schedule)) {
+      Instant overdue = project.now.minus(Project.MAX_WAIT);
+      dueBefore = Comparators.max(nextRunReadsFrom, overdue);
+      // An operator may start a run that is overdue, and fill a gap in an approved run.
+      if (!oldest.isBefore(overdue)) {
+        unread.stream()
+            .filter(it -> it.at().isAfter(run) || !oldest.isBefore(nextRunReadsFrom))
+            .forEach(it -> unapproved.add(it.number()));
+      }
+    }
+    for (Order order : unread) {
+      if (!source.isRetired
+          && (order.at().isBefore(dueBefore) || project.withoutKey.contains(order))) {
+        wrong.put("order %d is unbilled".formatted(order.number()), true);
+      }
+    }
   }
 
   private void compare(Project project, Ledger ledger) {
+    boolean isUnwatched = project.hasOwnDatabase(ledger) && !ledger.hasTotals();
+    if (isUnwatched) {
+      wrong.put("nothing would show that %s has lost an event".formatted(ledger.name), false);
+    }
     Map<Integer, Integer> booked = new HashMap<>();
     project.database.jdbc.query(
         "SELECT order_id, amount FROM booking WHERE starts_with(origin, ?)",
@@ -81,7 +109,12 @@ final class Truth {
     assertThat(booked.keySet()).as("The orders in " + ledger.name).allMatch(ledger.owed::contains);
     for (int number : ledger.owed) {
       Order order = project.orders.get(number);
-      boolean isCompared = ledger.hasTotals() && isDue(order) && order.at().isAfter(ledger.began);
+      // Right after a rare query's run, it takes two more nights until it counts as rare.
+      Duration delay = Duration.ofDays(project.sourcesOf(ledger).length > 1 ? 2 : 0);
+      boolean isCompared =
+          ledger.hasTotals()
+              && order.at().plus(delay).isBefore(comparedBefore.get(order.source()))
+              && order.at().isAfter(ledger.began);
       if (!booked.containsKey(number)) {
         boolean mayBeMissed =
             ledger.publishedWhileGone.contains(number)
