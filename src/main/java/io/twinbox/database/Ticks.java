@@ -2,8 +2,10 @@ package io.twinbox.database;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import com.google.common.collect.Comparators;
 import io.twinbox.config.Schedule;
 import io.twinbox.errors.Causes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +47,13 @@ public final class Ticks {
 
   private static final Logger log = LoggerFactory.getLogger(Ticks.class);
 
+  /** The longest day, at the end of daylight saving time. */
+  private static final Duration DAY = Duration.ofHours(25);
+
   /** The due time that this process has last logged for each job. */
   private static final Map<Map<String, String>, Instant> LOGGED = new ConcurrentHashMap<>();
 
-  private record Row(Instant now, Instant dueAt, Instant ranAt) {}
+  private record Row(Instant now, Instant dueAt, Instant previousDueAt, Instant ranAt) {}
 
   private final JdbcClient jdbc;
   private final Schedule schedule;
@@ -72,11 +77,20 @@ public final class Ticks {
     if (schedule.isOnDemand()) {
       return null;
     }
-    Instant due = row.ranAt == null ? row.dueAt : schedule.next(row.ranAt);
+    boolean hasRun = row.ranAt != null && row.dueAt != null && !row.ranAt.isBefore(row.dueAt);
+    Instant due = hasRun ? schedule.next(row.ranAt) : row.dueAt;
     if (due == null) {
       // With a user-defined schedule, a new job waits for its first scheduled time, so that a
       // monthly job does not run on the day of its deployment.
       due = schedule.isDefault() ? row.now : schedule.next(row.now);
+      Instant skipped = skippedRun(row, due);
+      if (skipped != null) {
+        statement("skip")
+            .param("skipped", skipped.toString())
+            .param("next", due.toString())
+            .update();
+        return null;
+      }
     }
     if (!due.equals(row.dueAt)) {
       statement("set-due")
@@ -88,6 +102,21 @@ public final class Ticks {
       log.info("The next {} of {} runs at {}", key.get("job"), folder, due);
     }
     return due.isAfter(row.now) ? null : row.now;
+  }
+
+  /**
+   * Returns the past time to which a change of the schedule has moved a run that covers more than a
+   * day, or null. A run that is nearer to the next scheduled time was only postponed.
+   */
+  private Instant skippedRun(Row row, Instant next) {
+    Instant planned = row.previousDueAt;
+    Instant last = Objects.requireNonNullElse(row.ranAt, Instant.EPOCH);
+    if (planned == null || !planned.isAfter(last.plus(DAY)) || !next.isAfter(planned.plus(DAY))) {
+      return null;
+    }
+    Instant moved =
+        schedule.next(Comparators.max(last, planned.minus(Duration.between(planned, next))));
+    return moved.isAfter(row.now) ? null : moved;
   }
 
   /** Records that this process will keep reporting, so that silence raises an alarm. */

@@ -3,16 +3,22 @@ package io.twinbox.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.twinbox.config.Schedule;
 import io.twinbox.testing.Patience;
 import io.twinbox.testing.TwinboxTest;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -38,7 +44,7 @@ class TicksTest {
 
   @BeforeEach
   void missSeveralTicks() {
-    jdbc.execute("DELETE FROM twinbox_tick");
+    jdbc.execute("DELETE FROM twinbox_tick; DELETE FROM produce_run");
     process(RARELY).report();
     set("due_at = '2016-02-29 05:07Z'");
   }
@@ -86,6 +92,43 @@ class TicksTest {
     assertThat(runs(RARELY)).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // The day of the new monthly run, the old schedule's next and last run, and the result.
+    "0, 1 hour, 30 days, true",
+    "0, -1 hour, 30 days, true",
+    "7, 3 days, 27 days, true",
+    "0, 1 hour, 23 hours, false",
+    "8, 20 days, 10 days, false",
+    "20, 2 days, 28 days, false"
+  })
+  void aChangedScheduleIsOverdueIfItHasSkippedARareRunButStillWaits(
+      int daysAgo, String oldNext, String oldLast, boolean isOverdue) throws Exception {
+    ZonedDateTime time = ZonedDateTime.now(ZoneOffset.UTC).minusDays(daysAgo).minusHours(2);
+    assumeTrue(time.getDayOfMonth() <= 28, "Some months lack this day");
+    String changed = "0 %d %d * * UTC".formatted(time.getHour(), time.getDayOfMonth());
+    set("seen_at = now() - interval '1 hour', due_at = now() + interval '%s'".formatted(oldNext));
+    succeed(oldLast);
+
+    assertThat(runs(changed)).isFalse();
+    assertThat(runs(changed)).isFalse();
+    assertThat(isOverdue()).isEqualTo(isOverdue);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSkippedRunIsMadeUpByHandOrAtTheNextScheduledTime(boolean isByHand) throws Exception {
+    assertThat(runs("8 5 29 2 * UTC")).isFalse();
+    assertThat(isOverdue()).isTrue();
+    if (isByHand) {
+      succeed("0 s");
+    } else {
+      set("next_tick = now()");
+    }
+    assertThat(runs("8 5 29 2 * UTC")).isEqualTo(!isByHand);
+    assertThat(isOverdue()).isFalse();
+  }
+
   @Test
   @Tag("slow")
   void aLongRunRenewsItsLease() throws Exception {
@@ -101,6 +144,20 @@ class TicksTest {
                               "SELECT leased_until > now() FROM twinbox_tick", Boolean.class));
               return true;
             });
+  }
+
+  private void succeed(String ago) {
+    jdbc.update(
+        """
+        INSERT INTO produce_run (topic_name, source, backfill, started_at, finished_at, watermark, since, until, max_bytes_billed)
+        VALUES ('orders', 'usage', '', now() - CAST(? AS interval), now(), now(), now(), now(), 1)
+        """,
+        ago);
+  }
+
+  /** The overview and the alert TwinboxProduceDelayed both go by this column. */
+  private boolean isOverdue() {
+    return jdbc.queryForObject("SELECT overdue > '1 hour' FROM produce_schedule", Boolean.class);
   }
 
   private boolean failsAfter(String time) {
