@@ -15,3 +15,5 @@ FROM reconcile_status() AS s
 LEFT JOIN reconcile_result AS verdict ON verdict.id = s.verdict
 -- When `reconcile` checks a topic's query instead of a consumer, it stores the topic and source as the consumer's name, as in orders/shop.
 WHERE s.consumer = :consumer OR :consumer = '' AND starts_with(s.consumer, :topic || '/')
+   -- A query that has moved into this consumer's folder may have brought a fault along.
+   OR (s.consumer, s.state) = (:topic || '/' || :source, 'failed')

@@ -16,8 +16,16 @@ followed AS (
   WHERE consumer = :folder AND name = '' AND scheduled AND unsettled = 0 AND (result = 'balanced' OR is_excused OR accepted_at IS NOT NULL)
   ORDER BY checked_at DESC
   LIMIT 1
+),
+-- A query that has just left a consumer's folder must find its faults again, because the consumer's next run ends their alarm.
+inherited AS (
+  SELECT min(since)
+  FROM reconcile_result
+  WHERE :has_query AND topic_name = :topic AND name = '' AND findings IS NOT NULL AND accepted_at IS NULL AND checked_at > now() - interval '7 days'
+    AND NOT EXISTS (SELECT FROM reconcile_result WHERE consumer = :folder AND scheduled AND checked_at > now() - interval '50 hours')
 )
-SELECT origin, coalesce(:chosen_from, greatest(origin, least(:period, open, faulty, (TABLE followed)))) AS from,
+SELECT origin, coalesce(:chosen_from, greatest(origin, least(:period, open, faulty, (TABLE followed), (TABLE inherited)))) AS from,
+       :has_query AND EXISTS (SELECT FROM reconcile_open WHERE consumer = :topic || '/' || :source AND consumer <> :folder) AS query_had_faults,
        faulty IS NOT NULL AS had_faults, known_lost_at, first_checked_at, has_event_results
 FROM (SELECT least(:origin, min(balanced)), min(least(uncompared, different)) FROM pair) AS span (origin, open),
      (SELECT min(since), min(first_lost_at) FROM reconcile_open WHERE consumer = :folder AND name = '') AS fault (faulty, known_lost_at),

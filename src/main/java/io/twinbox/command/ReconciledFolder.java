@@ -9,6 +9,7 @@ import io.twinbox.command.reconcile.TotalsReconciler;
 import io.twinbox.config.Edition;
 import io.twinbox.config.KeyProperties;
 import io.twinbox.config.SubscriptionProperties;
+import io.twinbox.config.TopicSettings;
 import io.twinbox.files.Folders;
 import io.twinbox.files.MisnamedFiles;
 import io.twinbox.produce.Progress;
@@ -83,8 +84,30 @@ final class ReconciledFolder implements AutoCloseable {
    */
   void reconcile(Environment settings, Instant from, Instant until, int limit, boolean scheduled)
       throws SQLException, IOException, InterruptedException {
+    reconcile(settings, TotalsFiles.in(dir), from, until, limit, scheduled);
+    if (settled.is("query_had_faults")) {
+      // These faults were found before the query shared a folder with this consumer. Only a run
+      // under the query's own name can end them, because the consumer may have begun later.
+      try (ReconciledFolder query = new ReconciledFolder(dir, program, mayLackOutbox, progress)) {
+        query.deadline = deadline;
+        query.reconcile(
+            TopicSettings.withoutConsumer(settings), List.of(), from, until, limit, scheduled);
+        query.states.stream()
+            .filter(it -> !it.names().isEmpty() && !states.contains(it))
+            .forEach(states::add);
+      }
+    }
+  }
+
+  private void reconcile(
+      Environment settings,
+      List<TotalsFiles> pairs,
+      Instant from,
+      Instant until,
+      int limit,
+      boolean scheduled)
+      throws SQLException, IOException, InterruptedException {
     topic = settings.getProperty("topic.name");
-    List<TotalsFiles> pairs = TotalsFiles.in(dir);
     MisnamedFiles.totalsIn(dir).forEach(file -> notes.add(file.toString()));
     if (pairs.isEmpty() && Folders.hasHandler(dir)) {
       notes.add("No amounts were compared, because the folder has no totals (docs/reconcile.md).");

@@ -76,6 +76,10 @@ public final class TopicSettings {
     return new AbstractEnvironment(sources) {};
   }
 
+  public static Environment withoutConsumer(Environment settings) {
+    return with(settings, Map.of("twinbox.consumer", ""));
+  }
+
   public static Path folder(Environment settings) {
     return Path.of(settings.getProperty("twinbox.topic-dir", "."));
   }

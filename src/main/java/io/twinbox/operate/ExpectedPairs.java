@@ -23,12 +23,14 @@ class ExpectedPairs {
   private final JdbcTemplate jdbc;
   private final TwinboxProperties properties;
   private final String consumer;
+  private final String query;
   private boolean recorded;
 
   ExpectedPairs(DataSource dataSource, TwinboxProperties properties, Environment environment) {
     this.jdbc = new JdbcTemplate(dataSource);
     this.properties = properties;
     this.consumer = TopicSettings.reconciledAs(environment);
+    this.query = TopicSettings.reconciledAs(TopicSettings.withoutConsumer(environment));
   }
 
   /**
@@ -46,6 +48,10 @@ class ExpectedPairs {
           consumer,
           Folders.totals(properties.topicDir()).toArray(String[]::new),
           properties.reconcile().scheduled());
+      if (!query.isEmpty() && !query.equals(consumer)) {
+        // The query may have had a folder of its own, whose nightly run is now this folder's.
+        jdbc.queryForList("SELECT reconcile_expect(?, '{}', false)", query);
+      }
       recorded = true;
     } catch (DataAccessException e) {
       log.warn("The pairs of totals cannot be recorded: {}. Retrying.", SqlOperations.message(e));

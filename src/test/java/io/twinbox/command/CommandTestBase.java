@@ -87,7 +87,7 @@ abstract class CommandTestBase extends TwinboxTest {
     return new NamedParameterJdbcTemplate(jdbc)
             .queryForList(
                 SqlResources.read("sql/metrics/%s.sql".formatted(file)),
-                Map.of("topic", TOPIC, "consumer", "ledger"))
+                Map.of("topic", TOPIC, "consumer", "ledger", "source", "usage"))
             .stream()
             .map(
                 row ->

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
 /** Tests the rules of the nightly reconcile that AlarmTest reaches rarely, or not at all. */
@@ -362,5 +364,54 @@ class OpenFaultsTest extends TotalsTestBase {
 
     topicFile("topic.properties", PROPERTIES + "twinbox.source=usage\ntwinbox.produce.lookback=2d");
     assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  /** A row from before the default time range has not been emitted, and a night has found that. */
+  private void findAnOldMissingRow() throws IOException {
+    jdbc.execute(
+        "INSERT INTO produce_watermark (topic_name, source, watermark) VALUES ('orders', 'usage', now())");
+    Files.delete(topicDir.resolve("revenue.totals.bigquery.sql"));
+    Files.delete(topicDir.resolve("revenue.totals.postgres.sql"));
+    jdbc.execute("SELECT reconcile_expect('ledger', '{}', true)");
+    row("old", "EUR", "1", null, daysAgo(100));
+    assertThat(troubleAfterANight("--from=" + daysAgo(101))).hasSize(1);
+  }
+
+  @Test
+  void aQueryThatMovesIntoAHandlersFolderKeepsItsFaultUntilThatIsRepaired() throws IOException {
+    queryInItsOwnFolder();
+    findAnOldMissingRow();
+    jdbc.execute(
+        "INSERT INTO reconcile_pair VALUES ('orders/usage', '', now() - interval '200 days')");
+    FileSystemUtils.deleteRecursively(topicDir.resolve("usage"));
+    query(QUERY);
+    stop(startAndRecordPairs());
+
+    assertThat(troubleAfterANight()).containsExactly("orders/usage failed needs repair");
+    assertThat(metric("reconcile", "consumer", "failed")).contains("orders/usage 1");
+    assertThat(reconcile("--scheduled")).isOne();
+    assertThat(out.toString()).contains("1  missing", "backfill");
+
+    published("old", daysAgo(0), true);
+    assertThat(troubleAfterANight()).isEmpty();
+    jdbc.execute(
+        "UPDATE reconcile_result SET checked_at = checked_at - interval '3 days' WHERE consumer = 'orders/usage'");
+    assertThat(troubleAfterANight()).isEmpty();
+  }
+
+  private ConfigurableApplicationContext startAndRecordPairs() {
+    ConfigurableApplicationContext pod =
+        start("maintain", "twinbox.source=usage", "twinbox.reconcile.scheduled=true");
+    eventually().until(() -> count("reconcile_pair WHERE scheduled_since IS NOT NULL") == 1);
+    return pod;
+  }
+
+  @Test
+  void aQueryThatMovesOutOfAHandlersFolderTakesItsFaultAlong() throws IOException {
+    query(QUERY);
+    findAnOldMissingRow();
+    Files.delete(topicDir.resolve("query.sql"));
+    queryInItsOwnFolder();
+    assertThat(troubleAfterANight()).containsExactly("orders/usage failed needs repair");
   }
 }
