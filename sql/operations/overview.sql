@@ -125,7 +125,8 @@ SELECT (ARRAY['BigQuery', 'outbox', 'Pub/Sub', 'inbox', 'reconcile'])[step] AS s
        END AS health,
        error, detail,
        -- Twinbox replaces these columns with the column "advice", whose texts are in advice.properties.
-       CASE WHEN cause = 'unread' AND error LIKE '% unread and due:%lookback=%' THEN 'late' ELSE coalesce(cause, state) END AS advice_cause,
+       CASE WHEN step = 5 AND EXISTS (TABLE twinbox_hold) THEN 'held'
+            WHEN cause = 'unread' AND error LIKE '% unread and due:%lookback=%' THEN 'late' ELSE coalesce(cause, state) END AS advice_cause,
        folder AS advice_folder, pair AS advice_pair, substring(error FROM 'lookback=([0-9]+d)') AS advice_lookback,
        (SELECT string_agg(job, ' ') FROM twinbox_served AS s WHERE s.name = folder OR step = 5 AND (job, topic) = ('produce', :topic)) AS advice_served
 FROM all_facts AS fact

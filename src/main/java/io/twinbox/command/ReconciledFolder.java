@@ -121,6 +121,11 @@ final class ReconciledFolder implements AutoCloseable {
         deadline.limit(inbox);
       }
       settled = Settlement.begin(settings, outbox, inbox, from, until);
+      if (scheduled && settled.is("is_held")) {
+        readNothing = true;
+        notes.add("Nothing was compared, because the database is on hold. Run restore first.");
+        return;
+      }
       Instant end = until == null ? settled.time("now") : until;
       databases.exposeInboxTo(outbox, settled.time("from"));
       settled.settle(outbox, inbox, databases.hasSeparateInbox());
@@ -281,6 +286,7 @@ final class ReconciledFolder implements AutoCloseable {
    */
   boolean isEmpty() {
     return error == null
+        && !readNothing
         && states.isEmpty()
         && balances.isEmpty()
         && MisnamedFiles.totalsIn(dir).isEmpty();

@@ -2,6 +2,7 @@ package io.twinbox.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.twinbox.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Timestamp;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
@@ -413,5 +415,27 @@ class OpenFaultsTest extends TotalsTestBase {
     Files.delete(topicDir.resolve("query.sql"));
     queryInItsOwnFolder();
     assertThat(troubleAfterANight()).containsExactly("orders/usage failed needs repair");
+  }
+
+  @Test
+  void theNightlyRunWaitsForAHoldToEnd() throws IOException {
+    row("C-1", "EUR", "10", null, daysAgo(3));
+    jdbc.execute(
+        """
+        UPDATE reconcile_pair SET scheduled_since = now() - interval '3 days';
+        INSERT INTO twinbox_tick VALUES ('reconcile', 'ledger', '', '10 4 * * * Etc/UTC', now(), now());
+        SELECT twinbox_check_database(NULL, NULL, 'operator')
+        """);
+    settings.put("twinbox.reconcile.scheduled", "true");
+    Environment folder = TopicSettings.read(topicDir, settings);
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    assertThat(reconcile("--scheduled")).isEqualTo(4);
+    assertThat(out.toString()).contains("on hold");
+    assertThat(count("reconcile_result")).isZero();
+    assertThat(rows("overview", "advice")).noneMatch(it -> it.contains("twinbox reconcile"));
+
+    jdbc.execute("UPDATE twinbox_database SET held_at = NULL");
+    NightlyReconcile.runIfDue(folder, jdbc.getDataSource());
+    assertThat(count("reconcile_result WHERE scheduled")).isOne();
   }
 }
