@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.Subscription;
 import io.twinbox.database.Pause;
+import io.twinbox.local.bigquery.LocalBigQuery;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,7 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
 
 /** Follows the procedure in docs/restore.md while the pods keep running. */
 @Tag("slow")
@@ -214,6 +220,63 @@ class RestoreTest extends RestoreTestBase {
     assertThat(applied()).hasSize(5);
     repair("inbox-replay");
     assertOnceAndInOrder(1, "in flight");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30 days, make", "1 day, make --complete-since=TIME", ", make-all"})
+  void rowsThatAreDatedBeforeARestoreButFirstEmittedAfterItAreChargedOnce(
+      String ageOfLastCall, String others) throws Exception {
+    try (LocalBigQuery bigQuery = LocalBigQuery.start(PROJECT)) {
+      bigQuery.createTable(
+          "shop",
+          "fees",
+          "[{\"name\": \"fee\", \"type\": \"STRING\"}, {\"name\": \"day\", \"type\": \"TIMESTAMP\"}]");
+      topicFile(
+          "query.sql",
+          "SELECT fee AS event_key, fee AS payload, day AS watermark FROM shop.fees WHERE day >= @since AND day < @until");
+      startWithInboxIn(databaseUrl);
+      if (ageOfLastCall != null) {
+        produceFee(bigQuery, "last month", 40);
+        eventually().until(() -> applied().size() == 1 && backlog() == 0);
+        jdbc.update(
+            "UPDATE transactional_inbox SET created_at = now() - CAST(? AS interval)",
+            ageOfLastCall);
+      }
+      backUp(databaseUrl);
+      restoreAndAwaitHold(databaseUrl);
+      repair("pause --part=produce");
+      repair("restore");
+      repair("resume --part=produce");
+      assertThat(rows("doubts", "count")).isEmpty();
+
+      Instant day = produceFee(bigQuery, "this month", 20);
+      eventually().until(() -> count("inbox_dead") == 1);
+      Matcher since = Pattern.compile("since (\\S+)").matcher(rows("doubts", "advice").get(0));
+      assertThat(since.find()).isTrue();
+      assertThat(Instant.parse(since.group(1))).isBefore(day);
+
+      // An export that begins at the backup proves nothing about this row.
+      assertThat(commit("call-settle --others=make " + export(Stream.empty()))).isOne();
+      repair(
+          "call-settle --others=%s %s"
+              .formatted(others.replace("TIME", since.group(1)), exportCharges()));
+
+      String[] fees = (ageOfLastCall == null ? "this month" : "last month,this month").split(",");
+      assertOnceAndInOrder(0, fees);
+      assertThat(rows("doubts", "count")).isEmpty();
+      eventually()
+          .untilAsserted(
+              () -> assertThat(rows("overview", "health")).as("%s", out).containsOnly("ok"));
+    }
+  }
+
+  private Instant produceFee(LocalBigQuery bigQuery, String fee, int daysAgo) {
+    Instant day = Instant.now().truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(daysAgo));
+    bigQuery.append(
+        "shop", "fees", List.of("{\"fee\": \"%s\", \"day\": \"%s\"}".formatted(fee, day)));
+    assertThat(SpringApplication.exit(start("produce", "bigquery.emulator.host=" + bigQuery.url())))
+        .isZero();
+    return day;
   }
 
   private void restoreAndAwaitHold(String url) throws Exception {
