@@ -655,11 +655,11 @@ AS $$
 $$;
 
 -- ==== inbox_replay
--- Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
+-- Asks a consumer to apply dead letters again. Skips those whose call is in doubt, and those without a key; see inbox_assign_key.
 
 CREATE OR REPLACE FUNCTION inbox_replay(ids bigint[], reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
-AS $$ SELECT call_decide('replay:sql', ids, reason) $$;
+AS $$ SELECT call_decide('replay:id', ids, reason) $$;
 
 -- ==== inbox_replay
 

@@ -9,7 +9,7 @@ CREATE OR REPLACE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
 FROM (VALUES
   (1,  'none',                                   NULL,               'replay'),
-  (2,  'none, untried',                          'untried',          'replay:error replay:sql replay:id'),
+  (2,  'none, untried',                          'untried',          'replay:error replay:id'),
   (3,  'not carried out',                        'refused',          'replay answer repeat'),
   (4,  'carried out',                            'carried out',      'replay answer share resend'),
   (5,  'carried out, several requests',          'carried out',      'replay answer share'),
@@ -21,7 +21,7 @@ FROM (VALUES
   (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
   (12, 'unknown, settings changed',              'settings',         'replay answer start-over never-made same-account'),
   (13, 'unknown, partly done, settings changed', 'settings, partly', 'replay answer start-over same-account'),
-  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
+  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
   (15, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
   (16, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
   (17, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),

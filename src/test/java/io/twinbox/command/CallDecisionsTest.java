@@ -72,8 +72,8 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       .......R....SS..S.... | inbox-replay --error-like=call~is~recent
       .R.....R....SS..S.... | inbox-replay --error-like=Restored
       RRRRRRRRRRRR.......RR | inbox-replay --ids=IDS
-      RRRRRRRRRRRRS......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
-      RRRRRRRRRRRRS......RR | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
+      RRRRRRRRRRRR.......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
+      RRRRRRRRRRRR.......RR | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
       R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', NULL)
       R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', '422')
       R.R.................. | SELECT inbox_replay('charges', 'r', NULL, max_rows => 2)
