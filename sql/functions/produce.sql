@@ -163,6 +163,25 @@ AS $$
   FROM cleared
 $$;
 
+-- ==== produce_first_unread
+-- Returns the timestamp at which a source's unread rows begin, as a value for the setting twinbox.produce.from.
+
+CREATE OR REPLACE FUNCTION produce_first_unread(its_topic text, its_source text)
+RETURNS text
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT to_char(max(read) AT TIME ZONE 'UTC' + interval '1 microsecond', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
+  FROM (SELECT topic_name, source, watermark
+        FROM produce_watermark
+        -- For a backfill, prefer the times in produce_run, because its watermark may be much later than the newest row that it read.
+        WHERE backfill = '' OR (topic_name, source, backfill) NOT IN (SELECT topic_name, source, backfill FROM produce_run)
+        UNION ALL
+        -- Also use the newest timestamp that each run has read, because a failed run does not save it as the watermark.
+        SELECT topic_name, source, newest FROM produce_run) AS position (topic_name, source, read)
+  WHERE (topic_name, source) = (its_topic, its_source)
+$$;
+
 -- ==== produce_invalid_json
 -- Returns why PostgreSQL cannot store a text as JSON, or NULL if it can. BigQuery accepts more, such as an escaped NUL, and one invalid row must
 -- not fail a whole page of rows.
@@ -270,6 +289,43 @@ AS $$
     topic_name, source)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(event_keys) AS key WHERE outbox_origin(outbox_event_id(topic_name, source, key)) IS NOT NULL)
+$$;
+
+-- ==== produce_refuse_early_start
+-- Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.
+
+-- It needs more evidence than produce_refuse_copies, because a second topic or source must be able to start with the old rows.
+CREATE OR REPLACE FUNCTION produce_refuse_early_start(
+  its_topic text, its_source text, topics text[], event_keys text[], hashes bytea[], watermarks timestamptz[])
+RETURNS boolean
+LANGUAGE sql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  WITH consumer AS (
+    SELECT used_by AS name FROM twinbox_name WHERE setting = 'topic.name' AND value = its_topic
+  ),
+  earlier AS MATERIALIZED (
+    SELECT topic_name, source, produce_first_unread(topic_name, source) AS unread
+    FROM produce_watermark AS w
+    -- Another topic counts only if it has had a consumer of this one, under any of the consumer's names.
+    WHERE (topic_name = its_topic OR topic_name IN (
+             SELECT value FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (
+               TABLE consumer UNION SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by)
+                                    WHERE setting = 'twinbox.consumer' AND own.value IN (TABLE consumer))))
+      AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
+                        AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
+    GROUP BY topic_name, source
+  )
+  SELECT twinbox_refuse(format(
+    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If that name is still in use beside this one, repeat the run after its next run',
+    topic_name, source, unread)) IS NULL
+  FROM earlier
+  WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
+                            produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))
+                -- Leave out the rows that no twinbox.produce.from could skip. The keys of another source may match by coincidence.
+                WHERE (watermark < CAST(unread AS timestamptz)) IS NOT FALSE AND (known_hash = hash OR known_hash IS NOT NULL AND source = its_source))
+  ORDER BY unread DESC
 $$;
 
 -- ==== produce_set_watermark

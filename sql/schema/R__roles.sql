@@ -25,7 +25,7 @@ BEGIN
              WHEN p.proname = 'twinbox_report_routes' THEN 'twinbox_consume, twinbox_dispatch, twinbox_produce'
              WHEN p.proname = 'twinbox_use_names' THEN 'twinbox_consume, twinbox_produce'
              WHEN p.proname IN ('produce_recall_names', 'produce_similar_topics', 'produce_record_tables') THEN 'twinbox_produce'
-             WHEN p.proname IN ('produce_refuse_copies', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
+             WHEN p.proname IN ('produce_refuse_copies', 'produce_refuse_early_start', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
              WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
@@ -40,7 +40,7 @@ BEGIN
         'produce_set_watermark', 'produce_clear_rejects', 'produce_accept_changed', 'reconcile_expect', 'reconcile_status', 'twinbox_audit_add', 'call_repeat', 'call_answer',
         'call_answer_all', 'call_start_over', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
-        'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies', 'reconcile_accept', 'reconcile_arrival', 'reconcile_is_quiet',
+        'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies', 'produce_refuse_early_start', 'reconcile_accept', 'reconcile_arrival', 'reconcile_is_quiet',
         'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
         'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
         'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
@@ -178,6 +178,6 @@ BEGIN
   GRANT EXECUTE ON FUNCTION inbox_spell, reconcile_unapplied, reconcile_arrival, reconcile_not_received, reconcile_is_quiet, reconcile_record TO twinbox_reconcile;
   -- The command preview needs the following permissions.
   GRANT SELECT ON produce_allowance, produce_preview TO twinbox_reconcile;
-  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_record_preview, produce_try_names TO twinbox_reconcile;
+  GRANT EXECUTE ON FUNCTION produce_refuse_copies, produce_refuse_early_start, produce_record_preview, produce_try_names TO twinbox_reconcile;
 END
 $$;

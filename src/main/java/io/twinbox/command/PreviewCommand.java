@@ -127,6 +127,9 @@ final class PreviewCommand implements Callable<Integer> {
         csv.save();
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
+      if (from == null) {
+        jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
+      }
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());
     }
     return 0;

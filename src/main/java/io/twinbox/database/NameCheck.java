@@ -12,9 +12,14 @@ import io.twinbox.files.Snapshot;
 import io.twinbox.files.SqlText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -24,6 +29,8 @@ import org.springframework.stereotype.Component;
 @ConditionalOnRouteSet({"consume", "produce"})
 public class NameCheck {
 
+  private static final Logger log = LoggerFactory.getLogger("io.twinbox.startup");
+
   private static final String QUERY = "query.sql";
   private static final String NEW_TOPIC =
       "topic.name is %s, but %s has used this query or twinbox.source so far, and may read the same table. If the topic was renamed, known events would look new, and be applied again";
@@ -32,6 +39,8 @@ public class NameCheck {
 
   /** A topic that the database knows, and that may be the current topic before a rename. */
   private record SimilarTopic(String name, boolean hasKnownTables) {}
+
+  private record FirstUnread(String topic, String source, String time) {}
 
   NameCheck(
       JdbcClient jdbc,
@@ -86,7 +95,46 @@ public class NameCheck {
           .params(topic, source, tables)
           .query()
           .listOfRows();
+      warnOfSkippedRows(jdbc, settings, topic, source, similar);
     }
+  }
+
+  /** Only warns, because there may be no rows in the gap, and a backfill can still emit them. */
+  private static void warnOfSkippedRows(
+      JdbcClient jdbc,
+      Environment settings,
+      String topic,
+      String source,
+      List<SimilarTopic> similar) {
+    List<FirstUnread> others =
+        firstUnread(
+            jdbc,
+            Stream.concat(Stream.of(topic), similar.stream().map(SimilarTopic::name))
+                .toArray(String[]::new));
+    if (others.stream().anyMatch(it -> it.topic.equals(topic) && it.source.equals(source))) {
+      return;
+    }
+    for (FirstUnread old : others) {
+      Instant from =
+          Binder.get(settings).bind("twinbox.produce.from", Instant.class).orElse(Instant.MIN);
+      if (from.isAfter(Instant.parse(old.time))) {
+        log.warn(
+            "twinbox.produce.from is later than the last row of {} with the source {}. If this query replaces that one, the rows in between are never read. To emit them, run `twinbox backfill --topic={} --source={} --from={} --until={}`",
+            old.topic,
+            old.source,
+            topic,
+            source,
+            old.time,
+            from);
+      }
+    }
+  }
+
+  private static List<FirstUnread> firstUnread(JdbcClient jdbc, String... topics) {
+    return jdbc.sql(SqlResources.read("sql/produce/first-unread.sql"))
+        .param("topics", topics)
+        .query(FirstUnread.class)
+        .list();
   }
 
   /** Returns the renames that would stop `produce` from starting, without recording any name. */
@@ -171,14 +219,13 @@ public class NameCheck {
 
   private static String skipOldRows(JdbcClient jdbc, String... topics) {
     List<String> starts =
-        jdbc.sql(SqlResources.read("sql/produce/first-unread.sql"))
-            .param("topics", topics)
-            .query(
-                (row, n) ->
+        firstUnread(jdbc, topics).stream()
+            .map(
+                it ->
                     "twinbox.produce.from=%s for %s with the source %s"
-                        .formatted(row.getString(3), row.getString(1), row.getString(2)))
-            .list();
-    return "first stop the old produce after a successful run, and set twinbox.produce.from to a time after the last row that it has read"
+                        .formatted(it.time, it.topic, it.source))
+            .toList();
+    return "first stop the old produce after a successful run, and set twinbox.produce.from to just after the last row that it has read"
         + (starts.isEmpty()
             ? ""
             : ". If it has stopped already, that is " + String.join(", or ", starts))

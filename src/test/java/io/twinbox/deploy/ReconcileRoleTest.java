@@ -139,6 +139,7 @@ class ReconcileRoleTest {
             "reconcile_record",
             "produce_record_preview",
             "produce_refuse_copies",
+            "produce_refuse_early_start",
             "produce_try_names",
             "reconcile_unapplied",
             "reconcile_arrival",

@@ -284,7 +284,11 @@ ORDER BY currency
     assertThat(count("twinbox_name")).isEqualTo(names);
 
     assertThat(twinbox(err.toString().split("`", -1)[1].replace("'", ""))).as("%s", err).isZero();
-    assertThat(twinbox("preview", edited)).isZero();
+    assertThat(twinbox("preview", edited)).isOne();
+    String from = err.toString().replaceAll("(?s).*Set twinbox.produce.from=(\\S+Z).*", "$1");
+    assertThat(twinbox("preview", Map.of("twinbox.source", "edited", "twinbox.produce.from", from)))
+        .as("%s", err)
+        .isZero();
   }
 
   @Test

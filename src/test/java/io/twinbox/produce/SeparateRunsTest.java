@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -57,8 +59,7 @@ class SeparateRunsTest extends TwinboxTest {
         .hasStackTraceContaining(advice);
     assertThat(count("pubsub_outbox")).isEqualTo(5);
 
-    jdbc.execute(
-        "SELECT twinbox_accept_name(setting, used_by, 'sales', 'test') FROM twinbox_name WHERE setting = 'query.sql'");
+    acceptTopic("sales");
     produce("topic.name=sales", advice);
     assertThat(count("pubsub_outbox")).isEqualTo(7);
 
@@ -81,6 +82,94 @@ class SeparateRunsTest extends TwinboxTest {
     produce();
     assertThat(backfill("twinbox.source=new")).isZero();
     assertThat(count("pubsub_outbox")).isEqualTo(10);
+  }
+
+  @Test
+  void aRenamedSourceEmitsNothingAgainIfItStartsTooEarly() {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    addRows(5, 7, "2026-03-01T11:00:00Z");
+    jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'test')");
+
+    assertRefusedUntilItSkipsOldRows("twinbox.source=new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ledger", "renamed-ledger"})
+  void aRenamedTopicEmitsNothingAgainToItsConsumerIfItStartsTooEarly(String consumer)
+      throws IOException {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    addRows(5, 7, "2026-03-01T11:00:00Z");
+    jdbc.update(
+        """
+        INSERT INTO twinbox_name
+        VALUES ('topic.name', 'ledger', 'orders'), ('twinbox.consumer', 'subscription', 'ledger'),
+               ('topic.name', ?, 'sales'), ('twinbox.consumer', 'subscription', ?)
+        ON CONFLICT DO NOTHING
+        """,
+        consumer,
+        consumer);
+    topicFile("query.sql", QUERY.replace("payload,", "CONCAT('v2 ', payload) AS payload,"));
+    assertThatThrownBy(() -> produce("topic.name=sales")).hasStackTraceContaining(REFUSAL);
+    acceptTopic("sales");
+
+    assertRefusedUntilItSkipsOldRows("topic.name=sales");
+  }
+
+  private void assertRefusedUntilItSkipsOldRows(String name) {
+    String advice = "twinbox.produce.from=2026-03-01T10:00:00.000001Z";
+    assertThatThrownBy(() -> produce(name)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> produce(name, "twinbox.produce.from=2026-03-01T10:00:00Z"))
+        .isInstanceOf(AssertionError.class);
+    assertThat(jdbc.queryForList("SELECT error FROM produce_run WHERE error <> ''", String.class))
+        .hasSize(2)
+        .allMatch(error -> error.contains(advice));
+    assertThat(count("pubsub_outbox")).isEqualTo(5);
+
+    produce(name, advice);
+    assertThat(count("pubsub_outbox")).isEqualTo(7);
+  }
+
+  @Test
+  void aSecondTopicAndASecondSourceGetTheOldRowsAtOnce() throws IOException {
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    jdbc.execute(
+        "INSERT INTO twinbox_name VALUES ('topic.name', 'ledger', 'orders'), ('topic.name', 'auditor', 'audit')");
+
+    acceptTopic("audit");
+    produce("topic.name=audit");
+    assertThat(count("pubsub_outbox")).isEqualTo(10);
+
+    jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'fees', 'test')");
+    topicFile("query.sql", QUERY.replace("payload,", "CONCAT('fee ', payload) AS payload,"));
+    produce("twinbox.source=fees");
+    assertThat(count("pubsub_outbox")).isEqualTo(15);
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aRenamedSourceWarnsOnceIfItStartsLaterThanTheOldOneStopped(CapturedOutput log) {
+    String gap = "--from=2026-03-01T10:00:00.000001Z --until=2026-03-02T00:00:00Z";
+    addRows(0, 5, "2026-03-01T10:00:00Z");
+    produce();
+    jdbc.execute(
+        "SELECT twinbox_accept_name('twinbox.source', 'orders', name, 'test') FROM unnest('{late,exact}'::text[]) AS name");
+
+    produce("twinbox.source=exact", "twinbox.produce.from=2026-03-01T10:00:00.000001Z");
+    assertThat(log.getAll()).doesNotContain("never read");
+    jdbc.execute("DELETE FROM produce_watermark WHERE source = 'exact'");
+
+    produce("twinbox.source=late", "twinbox.produce.from=2026-03-02T00:00:00Z");
+    produce("twinbox.source=late", "twinbox.produce.from=2026-03-02T00:00:00Z");
+    assertThat(log.getAll()).containsOnlyOnce("never read").contains(gap);
+  }
+
+  private void acceptTopic(String name) {
+    jdbc.queryForList(
+        "SELECT twinbox_accept_name(setting, used_by, ?, 'test') FROM twinbox_name WHERE setting = 'query.sql'",
+        name);
   }
 
   @Test
