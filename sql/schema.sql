@@ -573,7 +573,7 @@ CREATE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
 FROM (VALUES
   (1,  'none',                                   NULL,               'replay'),
-  (2,  'none, untried',                          'untried',          'replay:error replay:sql replay:id'),
+  (2,  'none, untried',                          'untried',          'replay:error replay:id'),
   (3,  'not carried out',                        'refused',          'replay answer repeat'),
   (4,  'carried out',                            'carried out',      'replay answer share resend'),
   (5,  'carried out, several requests',          'carried out',      'replay answer share'),
@@ -585,7 +585,7 @@ FROM (VALUES
   (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
   (12, 'unknown, settings changed',              'settings',         'replay answer start-over never-made same-account'),
   (13, 'unknown, partly done, settings changed', 'settings, partly', 'replay answer start-over same-account'),
-  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error replay:sql'),
+  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
   (15, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
   (16, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
   (17, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
@@ -1170,8 +1170,9 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- inbox_replay(consumer text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 10000, who text DEFAULT NULL::text) RETURNS TABLE(requested bigint, more boolean)
 -- inbox_replay(ids bigint[], reason text) RETURNS bigint
---   Asks a consumer to apply dead letters again. Skips those without a key; see inbox_assign_key.
---   Defined in V4, V5, V41, V42.
+--   Asks a consumer to apply dead letters again. Skips those whose call is in doubt, and those without a key; see
+--   inbox_assign_key.
+--   Defined in V4, V5, V41, V42, V62.
 
 -- inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
 --   Defined in V5.
@@ -1428,6 +1429,10 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Deletes the rejected rows of a source, and records their keys in the audit trail.
 --   Defined in V4.
 
+-- produce_first_unread(its_topic text, its_source text) RETURNS text
+--   Returns the timestamp at which a source's unread rows begin, as a value for the setting twinbox.produce.from.
+--   Defined in V62.
+
 -- produce_invalid_json(attributes text) RETURNS text
 --   Returns why PostgreSQL cannot store a text as JSON, or NULL if it can. BigQuery accepts more, such as an escaped NUL,
 --   and one invalid row must not fail a whole page of rows.
@@ -1453,6 +1458,10 @@ WHERE seen_at > now() - interval '30 seconds';
 -- produce_refuse_copies(its_topic text, its_source text, event_keys text[]) RETURNS boolean
 --   Fails if one of the event keys was emitted under an earlier name of the topic or the source, and otherwise returns NULL.
 --   Defined in V40, V55.
+
+-- produce_refuse_early_start(its_topic text, its_source text, topics text[], event_keys text[], hashes bytea[], watermarks timestamptz[]) RETURNS boolean
+--   Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.
+--   Defined in V62.
 
 -- produce_set_watermark(topic text, source text, watermark timestamptz, reason text) RETURNS timestamptz
 --   Sets the watermark from which the next run of a source reads. Events that have already been emitted are not emitted

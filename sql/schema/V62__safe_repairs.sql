@@ -1,0 +1,200 @@
+-- The rest of this file is generated from sql/functions. See CONTRIBUTING.md.
+
+-- ALTER VIEW serves only to lock a view. LOCK would also lock the view's tables.
+SELECT twinbox_lock_with_retries('ALTER VIEW call_rule RESET (security_barrier)');
+
+CREATE OR REPLACE FUNCTION inbox_replay(ids bigint[], reason text)
+RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
+AS $$ SELECT call_decide('replay:id', ids, reason) $$;
+
+COMMENT ON FUNCTION inbox_replay(bigint[],text) IS
+  'Asks a consumer to apply dead letters again. Skips those whose call is in doubt, and those without a key; see inbox_assign_key.';
+
+CREATE OR REPLACE FUNCTION produce_first_unread(its_topic text, its_source text)
+RETURNS text
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT to_char(max(read) AT TIME ZONE 'UTC' + interval '1 microsecond', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
+  FROM (SELECT topic_name, source, watermark
+        FROM produce_watermark
+        -- For a backfill, prefer the times in produce_run, because its watermark may be much later than the newest row that it read.
+        WHERE backfill = '' OR (topic_name, source, backfill) NOT IN (SELECT topic_name, source, backfill FROM produce_run)
+        UNION ALL
+        -- Also use the newest timestamp that each run has read, because a failed run does not save it as the watermark.
+        SELECT topic_name, source, newest FROM produce_run) AS position (topic_name, source, read)
+  WHERE (topic_name, source) = (its_topic, its_source)
+$$;
+
+COMMENT ON FUNCTION produce_first_unread(text,text) IS
+  'Returns the timestamp at which a source''s unread rows begin, as a value for the setting twinbox.produce.from.';
+
+-- It needs more evidence than produce_refuse_copies, because a second topic or source must be able to start with the old rows.
+CREATE OR REPLACE FUNCTION produce_refuse_early_start(
+  its_topic text, its_source text, topics text[], event_keys text[], hashes bytea[], watermarks timestamptz[])
+RETURNS boolean
+LANGUAGE sql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  WITH consumer AS (
+    SELECT used_by AS name FROM twinbox_name WHERE setting = 'topic.name' AND value = its_topic
+  ),
+  earlier AS MATERIALIZED (
+    SELECT topic_name, source, produce_first_unread(topic_name, source) AS unread
+    FROM produce_watermark AS w
+    -- Another topic counts only if it has had a consumer of this one, under any of the consumer's names.
+    WHERE (topic_name = its_topic OR topic_name IN (
+             SELECT value FROM twinbox_name WHERE setting = 'topic.name' AND used_by IN (
+               TABLE consumer UNION SELECT other.value FROM twinbox_name AS own JOIN twinbox_name AS other USING (setting, used_by)
+                                    WHERE setting = 'twinbox.consumer' AND own.value IN (TABLE consumer))))
+      AND NOT EXISTS (SELECT FROM produce_run WHERE (topic_name, source) = (w.topic_name, w.source)
+                        AND started_at >= (SELECT min(started_at) FROM produce_run WHERE (topic_name, source) = (its_topic, its_source)))
+    GROUP BY topic_name, source
+  )
+  SELECT twinbox_refuse(format(
+    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If that name is still in use beside this one, repeat the run after its next run',
+    topic_name, source, unread)) IS NULL
+  FROM earlier
+  WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
+                            produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))
+                -- Leave out the rows that no twinbox.produce.from could skip. The keys of another source may match by coincidence.
+                WHERE (watermark < CAST(unread AS timestamptz)) IS NOT FALSE AND (known_hash = hash OR known_hash IS NOT NULL AND source = its_source))
+  ORDER BY unread DESC
+$$;
+
+COMMENT ON FUNCTION produce_refuse_early_start(text,text,text[],text[],bytea[],timestamp with time zone[]) IS
+  'Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.';
+
+CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean)
+RETURNS TABLE (repairs text, advice text)
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+AS $$
+  SELECT repairs, advice
+  FROM (VALUES
+    (1, state NOT IN ('dead', 'failing') OR state IS NULL, NULL, NULL),
+    (2, part = 'outbox' AND state = 'dead', 'outbox-replay, outbox-discard', 'Pub/Sub has rejected these events too often. Fix the cause, and then replay the events.'),
+    (3, part = 'outbox', 'outbox-discard', 'Pub/Sub has rejected these events. They are retried automatically, so fix the cause. Discard them only if they must never be published.'),
+    (4, NOT has_key, 'inbox-assign-key, inbox-discard', 'These messages arrived without a message key. Assign one and replay them, or discard those whose event is applied.'),
+    (5, state = 'failing' AND call_state IN ('unknown', 'unknown, partly done'), 'inbox-replay, call-answer',
+        'The calls of these messages may have been made. They are repeated with the same idempotency key, which is safe. If you find one at the service, you can apply its message with the response.'),
+    (5, state = 'failing' AND call_state = 'not carried out', 'inbox-replay, call-repeat, inbox-discard',
+        'The calls of these messages had no effect, and are retried automatically. If the service gave a reason, the operation payload shows it. A replay retries the calls now, unless their host is paused. To end such a pause early, restart consume. If the service repeats an old error for the idempotency key, use a new one.'),
+    (7, state = 'dead', 'inbox-replay, inbox-discard', 'These messages have failed too often. Fix the handler or its data, and then replay the messages.'),
+    (8, true, 'inbox-replay, inbox-discard', 'These messages are retried automatically, with a growing backoff. A replay retries them now.')
+    UNION ALL
+    SELECT 6, advice IS NOT NULL, repairs, advice FROM call_rule WHERE call_rule.state = call_state
+  ) AS rule (n, applies, repairs, advice)
+  WHERE applies
+  ORDER BY n
+  LIMIT 1
+$$;
+
+CREATE OR REPLACE FUNCTION twinbox_retire(its_name text, why text)
+RETURNS bigint
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+DECLARE
+  it       record;
+  obstacle text;
+BEGIN
+  SELECT * INTO it FROM twinbox_part WHERE name = its_name ORDER BY is_retired, seen_at NULLS FIRST;
+  IF NOT FOUND AND its_name NOT IN (SELECT name FROM twinbox_retirement) THEN
+    RAISE EXCEPTION 'This database knows no consumer or query named %. It knows: %', its_name,
+      (SELECT coalesce(string_agg(name, ', ' ORDER BY name), 'none') FROM twinbox_part WHERE NOT is_retired) USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  obstacle := CASE
+    WHEN it.seen_at > now() - interval '2 minutes'
+      THEN 'it has been running in the last two minutes. Remove its folder from the deployment, wait, and try again'
+    WHEN EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_name AND discarded_at IS NULL)
+      THEN 'it has stored messages. Deploy it again until it has applied them. Only if they must never be applied, give them up with inbox-discard --ids=all:stored'
+    WHEN EXISTS (SELECT FROM transactional_inbox_call AS c WHERE consumer = its_name AND NOT waived AND (open_calls > 0 OR answer IS NOT NULL OR partly_done)
+                   AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_name AND idempotency_key = c.idempotency_key))
+      THEN 'it has begun calls whose messages are not applied. Deploy it again until it has finished them. If its subscription is gone, reconcile says how to deliver them again'
+    WHEN EXISTS (SELECT FROM reconcile_status() AS s JOIN reconcile_open AS o ON o.id = s.verdict WHERE s.consumer = its_name)
+      THEN 'reconcile has found a difference or a fault that is still open. The command overview says how to repair or accept it'
+    WHEN EXISTS (SELECT FROM twinbox_pause WHERE part = 'consume' AND name = its_name)
+      THEN 'it is paused. If the reason for the pause no longer holds, run resume'
+  END;
+  IF obstacle IS NOT NULL THEN
+    RAISE EXCEPTION '% cannot be retired, because %.', its_name, obstacle;
+  ELSIF it.is_retired IS NOT FALSE THEN
+    RETURN 0;
+  END IF;
+
+  WITH maintained AS (DELETE FROM twinbox_retention WHERE consumer = its_name RETURNING retention)
+  INSERT INTO twinbox_retirement (part, name, retention)
+  SELECT it.part, its_name, coalesce(max(retention), '31 days') FROM maintained
+  ON CONFLICT ON CONSTRAINT twinbox_retirement_pkey DO UPDATE SET retired_at = now(), retention = excluded.retention;
+
+  INSERT INTO reconcile_pair (consumer, name, removed_at)
+  SELECT consumer, name, now() FROM reconcile_status() WHERE consumer = its_name
+  ON CONFLICT ON CONSTRAINT reconcile_pair_pkey DO UPDATE SET removed_at = now();
+
+  -- Without its schedule's row, a query that returns waits for its next scheduled time.
+  DELETE FROM twinbox_tick WHERE its_name = CASE job WHEN 'produce' THEN name || '/' || source ELSE name END;
+  PERFORM produce_clear_rejects(topic_name, source, why) FROM produce_reject WHERE topic_name || '/' || source = its_name GROUP BY topic_name, source;
+  RETURN twinbox_audit_add('retire', why, ARRAY[it.part || ' ' || its_name]);
+END
+$$;
+
+CREATE OR REPLACE VIEW call_rule AS
+SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
+FROM (VALUES
+  (1,  'none',                                   NULL,               'replay'),
+  (2,  'none, untried',                          'untried',          'replay:error replay:id'),
+  (3,  'not carried out',                        'refused',          'replay answer repeat'),
+  (4,  'carried out',                            'carried out',      'replay answer share resend'),
+  (5,  'carried out, several requests',          'carried out',      'replay answer share'),
+  (6,  'carried out, in use',                    'carried out',      'replay answer share'),
+  (7,  'in flight',                              'in flight',        'replay answer'),
+  (8,  'unknown',                                'unknown',          'replay answer start-over never-made'),
+  (9,  'unknown, at most once',                  'unknown once',     'replay answer share start-over never-made'),
+  (10, 'unknown, partly done',                   'partly done',      'replay answer start-over'),
+  (11, 'unknown, partly done, at most once',     'partly done once', 'replay answer share start-over'),
+  (12, 'unknown, settings changed',              'settings',         'replay answer start-over never-made same-account'),
+  (13, 'unknown, partly done, settings changed', 'settings, partly', 'replay answer start-over same-account'),
+  (14, 'unknown, in doubt, recent',              'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
+  (15, 'unknown, in doubt, recent, was failing', 'in doubt',         'answer share start-over never-made waive make-all make replay:error'),
+  (16, 'unknown, in doubt',                      'in doubt',         'answer share start-over never-made waive make-all make'),
+  (17, 'unknown, in doubt, unclear',             'in doubt',         'answer share start-over never-made waive make-all'),
+  (18, 'unknown, in doubt, recent, partly done', 'in doubt',         'answer share start-over replay:error'),
+  (19, 'unknown, in doubt, partly done',         'in doubt',         'answer share start-over')
+) AS rule (caution, state, kind, allows)
+LEFT JOIN (VALUES
+  ('untried', 'inbox-replay, inbox-discard',
+   'These messages have not been attempted. Their error says what to check. Replay those that should be applied, by their ids, and discard the others.',
+   'dead letter that a restore has left to you. Its error says what to check. Then replay it with --ids, or run inbox-discard'),
+  ('refused', 'inbox-replay, call-repeat, inbox-discard',
+   'The calls of these messages had no effect. If the service gave a reason, the operation payload shows it. Fix the cause and replay the messages. If the service repeats its error for the old idempotency key, use a new one.',
+   'dead letter whose call was not made. Run inbox-replay, call-repeat or inbox-discard'),
+  ('carried out', 'inbox-replay, call-answer',
+   'The calls of these messages were made, and their responses are stored. Fix the handler and replay the messages, which makes no second call. If the handler cannot use the response, apply them with another one. Discarding them would not undo the calls.',
+   'dead letter whose call was made, so look at the service before you discard it. Run inbox-replay or, if the handler cannot use the response, call-answer'),
+  ('in flight', NULL, 'The calls of these messages are in flight. Wait until they have ended.', 'its call is in flight. Try again when it has ended'),
+  ('unknown', 'call-answer, call-never-made, inbox-replay',
+   'The calls of these messages may have been made. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service. If it has done what was asked, apply the message with its response. Call again with a new key only if the service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('unknown once', 'call-answer, call-never-made',
+   'The calls of these messages may have been made, and are never repeated automatically. Look at the service. Apply the messages with a response if it has done what was asked, or if a missing effect is better than a second one. Call again only if the service has acted on no request of the call.',
+   'dead letter whose call may have been made. Look at the service, then run call-answer or call-never-made'),
+  ('partly done', 'inbox-replay, call-answer',
+   'A request of each call has succeeded. If the error is one that you can fix, fix it and replay them: a replay never uses a new key. Otherwise look up each idempotency key at the service, make the missing requests by hand, and apply the message with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer. But if you can fix its error, run inbox-replay, which uses the same keys'),
+  ('partly done once', 'call-answer',
+   'A request of each call has succeeded, and must not be sent twice. Look at the service, make the missing requests by hand, and apply the messages with a response.',
+   'a request of its call has succeeded, and must not be sent with a new key. Make the missing requests by hand, and run call-answer'),
+  ('settings', 'call-answer, call-never-made, call-same-account',
+   'The calls of these messages may have been made with other settings. Every change since a call was first made counts, not only the latest: a call may have been waiting since a move to another account. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account. If the call was made, run call-answer with its response. Run call-never-made only if the old service has acted on no request of the call, and will not.',
+   'dead letter whose call may have been made with other settings. Only if the account is still the same as when the call was first made, run call-same-account. Otherwise, look in the old account, then run call-answer or call-never-made'),
+  ('settings, partly', 'call-answer, call-same-account',
+   'A request of each call has succeeded with other settings. Every change since a call was first made counts, not only the latest: a call may have been waiting since a move to another account. Only if the new settings lead to the same account at the same service, and to the same idempotency keys, as after rotating an API key, run call-same-account, which repeats the calls. Otherwise, look up each idempotency key in the old account, make the missing requests by hand, and run call-answer.',
+   'a request of its call has succeeded with other settings. Only if the account is still the same as when the call was first made, run call-same-account. Otherwise, look in the old account, make the missing requests by hand, and run call-answer'),
+  ('in doubt', 'call-answer',
+   'The calls of these messages may have been made before a restore. call-settle settles them from the service''s records.',
+   'dead letter whose call may have been made before a restore. Run doubts, which says how to settle it with call-settle')
+) AS advice (kind, repairs, advice, next_step) USING (kind);
