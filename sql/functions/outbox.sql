@@ -204,6 +204,9 @@ LANGUAGE sql
 AS $$
   WITH dropped AS (
     DELETE FROM pubsub_outbox_scheduled WHERE id IN (SELECT unnest(ids)) RETURNING *
+  ),
+  remembered AS (
+    INSERT INTO pubsub_outbox_source SELECT DISTINCT topic_name, source FROM dropped ON CONFLICT DO NOTHING
   )
   INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason, was_scheduled)
   SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, ''), true
@@ -1014,11 +1017,14 @@ CREATE OR REPLACE FUNCTION pubsub_outbox_keep_queued()
 RETURNS trigger
 LANGUAGE plpgsql
 SET search_path FROM CURRENT
+SECURITY DEFINER
 AS $$
 BEGIN
   IF EXISTS (SELECT FROM pubsub_outbox_queue WHERE seq = ANY (ARRAY(SELECT seq FROM deleted))) THEN
     RAISE EXCEPTION 'An event that is waiting to be published cannot be deleted. Run outbox-discard first.' USING ERRCODE = 'foreign_key_violation';
   END IF;
+  -- The event keys go with these rows. With its source, an event's id can still be computed from its key.
+  INSERT INTO pubsub_outbox_source SELECT DISTINCT topic_name, source FROM deleted ON CONFLICT DO NOTHING;
   RETURN NULL;
 END
 $$;

@@ -203,13 +203,14 @@ LANGUAGE sql
 STABLE
 AS $$
   WITH choice AS (
-    SELECT kind, value, min(consumer) AS consumer, min(key) AS key, min(CAST(event AS text)) AS event, count(*) OVER (PARTITION BY kind) AS of_kind
+    SELECT kind, value, min(consumer) AS consumer, min(key) AS key, min(CAST(event AS text)) AS event, count(*) OVER (PARTITION BY kind) AS of_kind,
+           count(*) OVER () AS of_all
     FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY[id], read_payloads)
     GROUP BY kind, value, CASE kind WHEN 'event' THEN event END
   )
   SELECT 'Write ' || string_agg(
     CASE
-      WHEN kind = 'event' AND (of_kind > 1 OR value <> id) THEN event
+      WHEN kind = 'event' AND (of_kind > 1 OR of_all = 1 OR value <> id) THEN event
       -- An input that starts with a prefix such as "key" could also be a complete key. Suggest the prefix in upper case, which removes the
       -- ambiguity, because prefixes ignore case and keys do not.
       WHEN value <> id THEN upper(kind) || ':' || value
@@ -780,10 +781,47 @@ AS $$
   WHERE consumer = its_consumer
 $$;
 
+-- ==== twinbox_read_in_any_source
+-- Finds a topic's events by their event keys, whatever their source, and even if their keys are no longer stored.
+
+CREATE OR REPLACE FUNCTION twinbox_read_in_any_source(topic text, its_consumer text, key_parts text, ids text[])
+RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+LANGUAGE sql
+STABLE
+AS $$
+  WITH spelling AS MATERIALIZED (
+    SELECT given, value FROM twinbox_spellings(ids) WHERE kind = 'event' AND given !~ '^group-[0-9a-f]{1,12}$'
+  ),
+  source AS (
+    SELECT topic_name, source FROM pubsub_outbox_source WHERE topic_name = topic
+    UNION
+    SELECT topic_name, source
+    FROM (SELECT topic_name, source, event_key FROM pubsub_outbox UNION ALL SELECT topic_name, source, event_key FROM pubsub_outbox_scheduled) AS each
+    WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = ANY (ARRAY(SELECT left(value, 100) FROM spelling))
+    OFFSET 0
+  ),
+  found AS MATERIALIZED (
+    SELECT given, value, event
+    FROM spelling, source, outbox_event_id(topic, source, value) AS event
+    WHERE EXISTS (TABLE spelling) AND topic_name = topic AND outbox_origin(event) IS NOT NULL
+  )
+  SELECT given, 'event', value, event, its_consumer, key, stored, true
+  FROM found
+  LEFT JOIN inbox_messages_of(its_consumer, key_parts, ARRAY(SELECT event FROM found)) USING (event)
+  -- The operation payload reads an unknown id as the message key of another consumer's stored message, which may be of another event.
+  WHERE its_consumer IS NULL OR NOT EXISTS (
+    SELECT
+    FROM transactional_inbox_dead_letter AS l
+    WHERE l.consumer = ANY (ARRAY(SELECT consumer FROM twinbox_consumers(topic, '', NULL))) AND dead_letter_key = 'key:' || given AND erased_at IS NULL
+      AND (inbox_event_id(attributes) IN (SELECT event FROM found AS same WHERE same.given = found.given)) IS NOT TRUE
+    OFFSET 0)
+$$;
+
 -- ==== twinbox_readings
 -- Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's id, a message key or an event
 -- key. One match can have several rows, so use is_ambiguous to tell whether an id has several meanings.
 -- If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are searched for message keys too.
+-- An id without a match is tried in the topic's other sources, unless a source is given. The setting twinbox.any_source overrides that.
 
 CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
 RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
@@ -801,8 +839,23 @@ AS $$
     UNION ALL
     SELECT * FROM twinbox_read_as_event(topic, source, its_consumer, key_parts, ids)
   ),
+  further AS MATERIALIZED (
+    SELECT *
+    FROM twinbox_read_in_any_source(topic, its_consumer, key_parts, ARRAY(
+      SELECT unnest(ids) WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), source = '', true)
+      EXCEPT
+      -- The row that erase leaves for an id that it did not find is no match.
+      SELECT given FROM reading
+      WHERE is_known AND (kind <> 'stored' AND (SELECT message_id = '' AND outbox_origin(event) IS NULL FROM transactional_inbox_dead_letter WHERE id = stored)) IS NOT TRUE))
+  ),
   known AS (
-    SELECT * FROM reading WHERE is_known
+    SELECT *
+    FROM reading
+    -- erase also accepts the custom message key of a message that has not arrived, so that remains a possible meaning.
+    WHERE CASE WHEN given NOT IN (SELECT given FROM further) THEN is_known
+               ELSE read_payloads AND kind = 'key' AND given !~* '^event:' AND consumer <> '' AND key_parts <> 'attributes.outbox_id' END
+    UNION ALL
+    TABLE further
   ),
   ambiguous AS (
     SELECT DISTINCT given
@@ -813,6 +866,9 @@ AS $$
             WHEN (a.kind, a.value) = (b.kind, b.value) THEN false
             ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
           END
+    UNION
+    -- While the list of sources is incomplete, another event may have had the key.
+    SELECT given FROM further WHERE EXISTS (SELECT FROM pubsub_outbox_source WHERE topic_name = '' AND pubsub_outbox_source.source = '')
   ),
   -- For an id that was not found, guess from its prefix or format what kind of id it is.
   unknown AS (
@@ -1063,6 +1119,45 @@ BEGIN
   timeline := left(pg_walfile_name(pg_current_wal_lsn()), 8);
 EXCEPTION WHEN OTHERS THEN
 END
+$$;
+
+-- ==== twinbox_spell_keys
+-- Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a prefix, or the event's
+-- id. Each of the ids is that of an event or a stored message.
+
+CREATE OR REPLACE FUNCTION twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[])
+RETURNS TABLE (id text, spelled text)
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  WITH listed AS (
+    SELECT DISTINCT id, given, event, topic_name AS topic
+    FROM unnest(ids, keys) AS listed (id, event_key),
+         coalesce(twinbox_uuid(id), (SELECT inbox_event_id(attributes) FROM transactional_inbox_dead_letter AS l
+                                     WHERE l.id = CAST(substring(listed.id FROM '^[0-9]{1,18}$') AS bigint))) AS event,
+         outbox_origin(event), unnest(ARRAY[event_key, 'event:' || event_key]) AS given
+    WHERE topic_name IS NOT NULL
+  ),
+  -- A key may be passed to a command for any of the topic's consumers, for no consumer (''), or for the outbox (NULL).
+  command AS (
+    SELECT topic, spellings, consumer, coalesce(key_parts, 'attributes.outbox_id') AS key_parts, row_number() OVER () AS n
+    FROM (SELECT topic, array_agg(given) AS spellings FROM listed GROUP BY topic) AS topics,
+         LATERAL (SELECT * FROM twinbox_consumers(topic, CASE WHEN its_topic IN (topic, '') THEN its_consumer END, own_key_parts)
+                  UNION VALUES ('', NULL), (NULL, NULL)) AS consumers
+  ),
+  reading AS MATERIALIZED (
+    SELECT n, given, event AS selected, key
+    FROM command, twinbox_readings(topic, CASE WHEN its_topic IN (topic, '') THEN its_source END, command.consumer, key_parts, spellings)
+    WHERE is_known AND NOT is_ambiguous
+  ),
+  tried AS (
+    SELECT id, event, given, count(DISTINCT n) = count(DISTINCT n) FILTER (WHERE selected = event OR key = outbox_message_key(key_parts, event)) AS works
+    FROM listed JOIN command USING (topic) LEFT JOIN reading USING (n, given)
+    GROUP BY id, event, given
+  )
+  SELECT DISTINCT ON (id) id, CASE WHEN works THEN given ELSE CAST(event AS text) END FROM tried ORDER BY id, works DESC, length(given)
 $$;
 
 -- ==== twinbox_spellings

@@ -47,10 +47,12 @@ SELECT group_id AS "group", name, g.state, count, holds_back, first.event_key, f
        -- Offer no repairs for a consumer of another topic, because the console cannot run them.
        CASE WHEN part = 'outbox' OR name IN (TABLE consumer) THEN r.repairs END AS repairs,
        CASE WHEN part = 'inbox' AND name <> :consumer AND (:consumer <> '' OR is_in_doubt) THEN 'TWINBOX_CONSUMER=' || name END AS repair_with,
-       nullif(at_most_once, false) AS at_most_once, rows_without_limit
+       nullif(at_most_once, false) AS at_most_once, rows_without_limit,
+       coalesce(CAST(first_event AS text), CAST(first_place AS text)) AS first_id
 FROM grouped AS g
 LEFT JOIN call_rule AS rule USING (caution)
 LEFT JOIN export USING (name, call_state, is_in_doubt)
-CROSS JOIN twinbox_event_name((SELECT id FROM pubsub_outbox WHERE part = 'outbox' AND seq = first_place), CASE part WHEN 'inbox' THEN first_place END) AS first
+CROSS JOIN LATERAL (SELECT (SELECT id FROM pubsub_outbox WHERE part = 'outbox' AND seq = first_place)) AS outbox (first_event)
+CROSS JOIN twinbox_event_name(first_event, CASE part WHEN 'inbox' THEN first_place END) AS first
 CROSS JOIN twinbox_repairs(part, g.state, rule.state, has_key) AS r
 ORDER BY count DESC, first_at, group_id

@@ -47,7 +47,7 @@ BEGIN
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
         'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
-        'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received')
+        'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued')
   LOOP
     IF converts THEN
       -- Some overloads of outbox_put and outbox_schedule only convert their arguments and call the main overload. Anybody may execute them,
@@ -68,7 +68,7 @@ BEGIN
     FROM pg_proc
     WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
-                      'pubsub_outbox_keep_queued', 'twinbox_pause_name', 'inbox_read_old_error',
+                      'twinbox_pause_name', 'inbox_read_old_error',
                       'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice', 'call_doubt_start',
                       'twinbox_repairs', 'inbox_next_step', 'call_settings_changed', 'twinbox_allow_emit')
   LOOP

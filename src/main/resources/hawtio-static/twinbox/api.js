@@ -58,7 +58,9 @@ export async function run(processes, operation, values, { consumer = '', commit 
   const able = processes.filter((process) => process.operations.some(({ name }) => name === operation));
   const chosen = able.find((process) => process.consumer === consumer) ?? able[0];
   const unsure = commit ? ' The audit trail shows whether the change was made.' : '';
-  const answer = await read(jolokiaService.execute(chosen.mbean, 'run', [operation, JSON.stringify(values), consumer, commit]), operation, unsure);
+  // A listing then shows an id in place of a key that would not select its event.
+  const json = JSON.stringify({ ...values, 'for people': '' });
+  const answer = await read(jolokiaService.execute(chosen.mbean, 'run', [operation, json, consumer, commit]), operation, unsure);
   nameStates(chosen, operation, answer.result?.rows);
   return answer;
 }

@@ -150,6 +150,10 @@ final class OperationCommand implements Callable<Integer> {
     if (databases.hasSeparateInbox() && chosen == null) {
       requireClearChoice(target, neverRan, databases);
     }
+    boolean json = given.hasMatchedOption("--json");
+    if (!json) {
+      arguments.put(SqlOperations.FOR_PEOPLE, "");
+    }
     SqlOperations operations = new SqlOperations(database, environment);
     Scope scope = new Scope(file, environment);
     Result result =
@@ -161,7 +165,6 @@ final class OperationCommand implements Callable<Integer> {
                     : new SqlOperations(database, settings).run(file, arguments, WHO, commit));
     boolean underWay = commit && isAwaitable() && result.repair() != null;
     Integer seconds = isAwaitable() ? given.matchedOptionValue("--wait", null) : null;
-    boolean json = given.hasMatchedOption("--json");
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     PauseWait pause = isPause() && commit && seconds != null ? new PauseWait(result, err) : null;

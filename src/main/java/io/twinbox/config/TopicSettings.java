@@ -20,6 +20,8 @@ import org.springframework.core.env.StandardEnvironment;
 /** Reads the settings of a topic's or consumer's folder. */
 public final class TopicSettings {
 
+  private static final String SELECTED = "selected";
+
   private TopicSettings() {}
 
   /**
@@ -45,7 +47,7 @@ public final class TopicSettings {
   public static Environment readAgain(
       Environment settings, Map<String, Object> others, Set<String> without) {
     MutablePropertySources sources = new MutablePropertySources();
-    sources.addFirst(new MapPropertySource("selected", others));
+    sources.addFirst(new MapPropertySource(SELECTED, others));
     ((ConfigurableEnvironment) settings)
         .getPropertySources().stream()
             .filter(source -> !isFile(source) && !without.contains(source.getName()))
@@ -67,6 +69,14 @@ public final class TopicSettings {
     return find(settings, name, TopicSettings::isFile)
         .map(settings::resolvePlaceholders)
         .filter(value -> !value.isEmpty());
+  }
+
+  /** Returns whether a variable or an argument gives this setting a value. */
+  public static boolean isSetOutsideFiles(Environment settings, String name) {
+    Set<String> derived = Set.of(SELECTED, "configurationProperties");
+    return !find(settings, name, it -> !isFile(it) && !derived.contains(it.getName()))
+        .orElse("")
+        .isEmpty();
   }
 
   public static Environment with(Environment settings, Map<String, Object> others) {

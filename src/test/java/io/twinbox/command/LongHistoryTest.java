@@ -47,7 +47,7 @@ class LongHistoryTest extends CommandTestBase {
   private void createHistory(int old) {
     jdbc.execute(
         """
-        TRUNCATE pubsub_outbox, pubsub_outbox_done, transactional_inbox, transactional_inbox_consumer, reconcile_result;
+        TRUNCATE pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, transactional_inbox, transactional_inbox_consumer, reconcile_result;
         INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES ('ledger', 's', 'epoch');
         INSERT INTO reconcile_result (topic_name, consumer, name, scheduled, checked_at, since, until, result, groups, differing, totals, examples, bytes_billed, may_be_open)
         SELECT 'orders', 'other', n %% 3, true, now() - n * interval '1 hour', now(), now(), (ARRAY['balanced', 'different', 'not final'])[1 + n %% 3], 0, 0, '[]', '[]', 0, n = 1
@@ -112,6 +112,24 @@ class LongHistoryTest extends CommandTestBase {
                   .extracting(state -> state.events() + " " + state.state())
                   .containsExactly("10000 applied");
             }));
+    jdbc.execute("SELECT outbox_put('orders', 'x', event_key => 'R-3', source => 'refunds')");
+    String find = "SELECT id FROM outbox_find('orders', '', 'R-3') WHERE id IS NOT NULL";
+    pages.put(
+        "a key of a further source",
+        pages(
+            session ->
+                assertThat(Databases.jdbc(session).queryForList(find, Map.of())).hasSize(1)));
+    String spell =
+        """
+        SELECT spelled
+        FROM twinbox_spell_keys('orders', '', 'ledger', 'attributes.outbox_id', ARRAY[CAST(outbox_event_id('orders', 'refunds', 'R-3') AS text)], '{R-3}')
+        """;
+    pages.put(
+        "the keys of a listing",
+        pages(
+            session ->
+                assertThat(Databases.jdbc(session).queryForList(spell, Map.of(), String.class))
+                    .containsExactly("R-3")));
     return pages;
   }
 

@@ -104,11 +104,12 @@ class ConsoleInBrowserTest extends TwinboxTest {
                 - to: '{{provider.url}}/charges?finalStatusCodes=422'
           """);
       createTopicAndSubscription();
-      jdbc.execute("SELECT outbox_put('orders', '{}', event_key => 'INV-1')");
+      String emit = "SELECT outbox_put('orders', '{}', event_key => 'INV-1', source => ?)";
+      String refund = jdbc.queryForObject(emit, String.class, "refunds");
       try (TwinboxProcess twinbox =
           configure(TwinboxProcess.classes("refusal"), "dispatch,consume,maintain")
               .with("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "sk_4eC39HqLyjWD")
-              .with("BIGQUERY_EMULATOR_HOST", provider.url())
+              .with("BIGQUERY_EMULATOR_HOST", provider.url(), "TWINBOX_SOURCE", "")
               .with("SERVER_ADDRESS", "127.0.0.1", "TWINBOX_OPERATE_LOGIN_REQUIRED", "false")
               .with("TWINBOX_OPERATE_SHOW_PAYLOADS", "true")
               .start()) {
@@ -118,6 +119,11 @@ class ConsoleInBrowserTest extends TwinboxTest {
         press("INV-1");
         press("Show what the service said");
         see(reason.formatted(MARKUP, "(hidden)"));
+
+        // The key now selects another event, so the list has to show the id.
+        jdbc.queryForObject(emit, String.class, "service");
+        press("Failures");
+        press(refund);
         assertThat(errors()).isEmpty();
       }
     } finally {

@@ -136,6 +136,7 @@ public final class CallSettleCommand implements Callable<Integer> {
         Connection inbox = databases.connectToInbox()) {
       NamedParameterJdbcTemplate jdbc = InboxCopy.inTransaction(inbox);
       InboxCopy.recordOperator(jdbc);
+      SqlOperations.chooseSources(jdbc, environment);
       jdbc.getJdbcOperations().execute(statement("create-tables"));
       load(jdbc.getJdbcOperations());
       if (jdbc.update(statement("match"), parameters) == 0

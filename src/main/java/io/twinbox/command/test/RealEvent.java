@@ -15,6 +15,8 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Generates a YAML test from a real event in the database. */
 public final class RealEvent {
@@ -31,11 +33,16 @@ public final class RealEvent {
 
   public static String asTest(String id, DataSource database, Environment settings) {
     List<String> keyParts = KeyProperties.of(settings).parts();
+    NamedParameterJdbcTemplate jdbc = new NamedParameterJdbcTemplate(database);
     List<Map<String, Object>> found =
-        new NamedParameterJdbcTemplate(database)
-            .queryForList(
-                SqlResources.read("sql/commands/test/event.sql"),
-                SqlOperations.settings(settings).addValue("id", id));
+        new TransactionTemplate(new JdbcTransactionManager(database))
+            .execute(
+                transaction -> {
+                  SqlOperations.chooseSources(jdbc, settings);
+                  return jdbc.queryForList(
+                      SqlResources.read("sql/commands/test/event.sql"),
+                      SqlOperations.settings(settings).addValue("id", id));
+                });
     if (found.isEmpty()) {
       throw new IllegalArgumentException(
           "There is no event %s. inbox-dead and outbox-dead list ids".formatted(id));
