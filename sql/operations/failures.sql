@@ -43,7 +43,8 @@ export AS MATERIALIZED (
   GROUP BY name
 )
 SELECT group_id AS "group", name, g.state, count, holds_back, first.event_key, first.type, first_at, last_at, call_state, part, error,
-       concat_ws(' ', r.advice, export.advice) AS advice,
+       concat_ws(' ', (SELECT 'The consumer is not running, so nothing is retried until you start it.' FROM transactional_inbox_consumer
+                       WHERE part = 'inbox' AND consumer = name AND seen_at < now() - interval '1 minute'), r.advice, export.advice) AS advice,
        -- Offer no repairs for a consumer of another topic, because the console cannot run them.
        CASE WHEN part = 'outbox' OR name IN (TABLE consumer) THEN r.repairs END AS repairs,
        CASE WHEN part = 'inbox' AND name <> :consumer AND (:consumer <> '' OR is_in_doubt) THEN 'TWINBOX_CONSUMER=' || name END AS repair_with,

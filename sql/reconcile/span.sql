@@ -17,6 +17,10 @@ followed AS (
   ORDER BY checked_at DESC
   LIMIT 1
 ),
+-- If no nightly run has confirmed any events yet, as without an outbox, go back to where the first one began.
+unconfirmed AS (
+  SELECT min(since) FROM reconcile_result WHERE consumer = :folder AND name = '' AND scheduled AND NOT EXISTS (TABLE followed)
+),
 -- A query that has just left a consumer's folder must find its faults again, because the consumer's next run ends their alarm.
 inherited AS (
   SELECT min(since)
@@ -24,7 +28,7 @@ inherited AS (
   WHERE :has_query AND topic_name = :topic AND name = '' AND findings IS NOT NULL AND accepted_at IS NULL AND checked_at > now() - interval '7 days'
     AND NOT EXISTS (SELECT FROM reconcile_result WHERE consumer = :folder AND scheduled AND checked_at > now() - interval '50 hours')
 )
-SELECT origin, coalesce(:chosen_from, greatest(origin, least(:period, open, faulty, (TABLE followed), (TABLE inherited)))) AS from,
+SELECT origin, coalesce(:chosen_from, greatest(origin, least(:period, open, faulty, (TABLE followed), (TABLE unconfirmed), (TABLE inherited)))) AS from,
        :has_query AND EXISTS (SELECT FROM reconcile_open WHERE consumer = :topic || '/' || :source AND consumer <> :folder) AS query_had_faults,
        faulty IS NOT NULL AS had_faults, known_lost_at, first_checked_at, has_event_results
 FROM (SELECT least(:origin, min(balanced)), min(least(uncompared, different)) FROM pair) AS span (origin, open),

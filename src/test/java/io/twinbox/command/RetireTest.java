@@ -83,6 +83,9 @@ class RetireTest extends CommandTestBase {
         .allMatch(it -> it.matches(".*not running, so .* Only if .*--ids=all:stored.* retire .*"))
         .first(STRING)
         .startsWith("gone not running");
+    assertThat(rows("failures --consumer=gone", "advice"))
+        .isNotEmpty()
+        .allMatch(it -> it.startsWith("The consumer is not running"));
     assertThat(commit("retire --name=gone")).isOne();
     assertThat(err.toString()).contains("--ids=all:stored");
 
