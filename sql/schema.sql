@@ -186,6 +186,15 @@ CREATE INDEX pubsub_outbox_scheduled_by_event_key ON pubsub_outbox_scheduled ("l
 CREATE INDEX pubsub_outbox_scheduled_by_key ON pubsub_outbox_scheduled (ordering_key, due_at, seq) WHERE ordering_key IS NOT NULL;
 CREATE INDEX pubsub_outbox_scheduled_by_time ON pubsub_outbox_scheduled (topic_name, due_at, seq);
 
+-- The sources of events whose keys are no longer stored. A row without a topic means that those of 0.10.0 and earlier are
+-- missing.
+CREATE TABLE pubsub_outbox_source (
+  topic_name text COLLATE "C" NOT NULL,
+  source text NOT NULL,
+  hash text NOT NULL GENERATED ALWAYS AS (md5(source)) STORED,
+  CONSTRAINT pubsub_outbox_source_pkey PRIMARY KEY (topic_name, hash)
+);
+
 -- The pairs of totals that a consumer's maintain has found in its folder.
 CREATE TABLE reconcile_pair (
   consumer text COLLATE "C" NOT NULL,
@@ -1259,7 +1268,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_drop_scheduled(ids uuid[], reason text) RETURNS SETOF text
 --   Deletes scheduled events, records them as discarded, and returns their ids. Waits for any dispatcher that is moving one
 --   into the outbox.
---   Defined in V47, V54.
+--   Defined in V47, V54, V62.
 
 -- outbox_erase_event(event uuid) RETURNS void
 --   Erases an event's content from the outbox for twinbox_erase, and keeps its id so that the event cannot be emitted again.
@@ -1493,7 +1502,7 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Defined in V1, V5, V12, V25, V41, V54.
 
 -- pubsub_outbox_keep_queued() RETURNS trigger
---   Defined in V22, V55.
+--   Defined in V22, V55, V62.
 
 -- reconcile_accept(its_consumer text, its_name text, why text) RETURNS bigint
 --   Records that an operator accepts what `reconcile` has found in a pair of totals or, with an empty name, in a folder's
@@ -1580,7 +1589,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean) RETURNS text
 --   Returns a hint that lists the meanings of an ambiguous id, and shows how to write each unambiguously.
---   Defined in V28.
+--   Defined in V28, V62.
 
 -- twinbox_consumers(topic text, own text, own_key_parts text) RETURNS TABLE(consumer text, key_parts text)
 --   Lists a topic's known consumers, plus the one given in the parameter "own". The column key_parts is each consumer's
@@ -1675,12 +1684,17 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Looks up each id that an operator has typed, both as a message key and as the id of a stored message.
 --   Defined in V28.
 
+-- twinbox_read_in_any_source(topic text, its_consumer text, key_parts text, ids text[]) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+--   Finds a topic's events by their event keys, whatever their source, and even if their keys are no longer stored.
+--   Defined in V62.
+
 -- twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
 --   Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message's
 --   id, a message key or an event key. One match can have several rows, so use is_ambiguous to tell whether an id has
 --   several meanings. If its_consumer is NULL, only events are searched. With read_payloads, the topic's payloads are
---   searched for message keys too.
---   Defined in V28.
+--   searched for message keys too. An id without a match is tried in the topic's other sources, unless a source is given.
+--   The setting twinbox.any_source overrides that.
+--   Defined in V28, V62.
 
 -- twinbox_refuse(message text) RETURNS bigint
 --   Raises an error with the given message, which a plain SQL statement cannot do.
@@ -1719,6 +1733,11 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the PostgreSQL server's system identifier and WAL timeline. Each is NULL if a managed service denies access to
 --   it.
 --   Defined in V41.
+
+-- twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[]) RETURNS TABLE(id text, spelled text)
+--   Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a
+--   prefix, or the event's id. Each of the ids is that of an event or a stored message.
+--   Defined in V62.
 
 -- twinbox_spellings(ids text[]) RETURNS TABLE(given text, kind text, value text, number bigint)
 --   Lists what each id typed by an operator could refer to, which is a stored message, a message key or an event. Also

@@ -1,3 +1,28 @@
+-- Lets commands find an event by its key, whatever its source. No existing table is locked or changed.
+
+CREATE TABLE pubsub_outbox_source (
+  topic_name text COLLATE "C" NOT NULL,
+  source     text NOT NULL,
+  -- A whole source may not fit into an index.
+  hash       text NOT NULL GENERATED ALWAYS AS (md5(source)) STORED,
+  CONSTRAINT pubsub_outbox_source_pkey PRIMARY KEY (topic_name, hash)
+);
+
+COMMENT ON TABLE pubsub_outbox_source IS 'The sources of events whose keys are no longer stored. A row without a topic means that those of 0.10.0 and earlier are missing.';
+
+DO $$
+BEGIN
+  IF pg_relation_size('pubsub_outbox') + pg_relation_size('pubsub_outbox_done') < 100e6 THEN
+    INSERT INTO pubsub_outbox_source SELECT topic_name, source FROM pubsub_outbox UNION SELECT topic_name, source FROM pubsub_outbox_done;
+  ELSE
+    INSERT INTO pubsub_outbox_source VALUES ('', '');
+    RAISE WARNING 'Commands accept the event keys of every source once you have run: %',
+      'WITH gap AS (DELETE FROM pubsub_outbox_source WHERE source = '''') INSERT INTO pubsub_outbox_source '
+      'SELECT topic_name, source FROM pubsub_outbox UNION SELECT topic_name, source FROM pubsub_outbox_done ON CONFLICT DO NOTHING';
+  END IF;
+END
+$$;
+
 -- The rest of this file is generated from sql/functions. See CONTRIBUTING.md.
 
 -- ALTER VIEW serves only to lock a view. LOCK would also lock the view's tables.
@@ -9,6 +34,40 @@ AS $$ SELECT call_decide('replay:id', ids, reason) $$;
 
 COMMENT ON FUNCTION inbox_replay(bigint[],text) IS
   'Asks a consumer to apply dead letters again. Skips those whose call is in doubt, and those without a key; see inbox_assign_key.';
+
+CREATE OR REPLACE FUNCTION outbox_drop_scheduled(ids uuid[], reason text)
+RETURNS SETOF text
+LANGUAGE sql
+AS $$
+  WITH dropped AS (
+    DELETE FROM pubsub_outbox_scheduled WHERE id IN (SELECT unnest(ids)) RETURNING *
+  ),
+  remembered AS (
+    INSERT INTO pubsub_outbox_source SELECT DISTINCT topic_name, source FROM dropped ON CONFLICT DO NOTHING
+  )
+  INSERT INTO pubsub_outbox_done (id, topic_name, source, payload_hash, discard_reason, was_scheduled)
+  SELECT id, topic_name, source, substr(sha256(payload), 1, 16), coalesce(reason, ''), true
+  FROM dropped
+  WHERE NOT EXISTS (SELECT FROM pubsub_outbox WHERE id = dropped.id)
+  ON CONFLICT DO NOTHING
+  RETURNING CAST(id AS text)
+$$;
+
+CREATE OR REPLACE FUNCTION pubsub_outbox_keep_queued()
+RETURNS trigger
+LANGUAGE plpgsql
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+BEGIN
+  IF EXISTS (SELECT FROM pubsub_outbox_queue WHERE seq = ANY (ARRAY(SELECT seq FROM deleted))) THEN
+    RAISE EXCEPTION 'An event that is waiting to be published cannot be deleted. Run outbox-discard first.' USING ERRCODE = 'foreign_key_violation';
+  END IF;
+  -- The event keys go with these rows. With its source, an event's id can still be computed from its key.
+  INSERT INTO pubsub_outbox_source SELECT DISTINCT topic_name, source FROM deleted ON CONFLICT DO NOTHING;
+  RETURN NULL;
+END
+$$;
 
 CREATE OR REPLACE FUNCTION produce_first_unread(its_topic text, its_source text)
 RETURNS text
@@ -65,6 +124,135 @@ $$;
 
 COMMENT ON FUNCTION produce_refuse_early_start(text,text,text[],text[],bytea[],timestamp with time zone[]) IS
   'Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.';
+
+CREATE OR REPLACE FUNCTION twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean)
+RETURNS text
+LANGUAGE sql
+STABLE
+AS $$
+  WITH choice AS (
+    SELECT kind, value, min(consumer) AS consumer, min(key) AS key, min(CAST(event AS text)) AS event, count(*) OVER (PARTITION BY kind) AS of_kind,
+           count(*) OVER () AS of_all
+    FROM twinbox_readings(topic, source, its_consumer, key_parts, ARRAY[id], read_payloads)
+    GROUP BY kind, value, CASE kind WHEN 'event' THEN event END
+  )
+  SELECT 'Write ' || string_agg(
+    CASE
+      WHEN kind = 'event' AND (of_kind > 1 OR of_all = 1 OR value <> id) THEN event
+      -- An input that starts with a prefix such as "key" could also be a complete key. Suggest the prefix in upper case, which removes the
+      -- ambiguity, because prefixes ignore case and keys do not.
+      WHEN value <> id THEN upper(kind) || ':' || value
+      ELSE kind || ':' || value
+    END || ' for ' || CASE
+      WHEN kind = 'event' THEN format('the event with the event key %s (%s)', value, concat_ws(', source ', event, (outbox_origin(CAST(event AS uuid))).source))
+      WHEN kind = 'key' THEN concat('the message with the key ', value, ' (event ' || event || ')')
+      WHEN NOT EXISTS (SELECT FROM transactional_inbox_dead_letter AS l WHERE l.id = CAST(value AS bigint)) THEN 'a stored message that is gone'
+      ELSE format('the stored message of %s (%s)', consumer, concat_ws(', event ', coalesce('key ' || key, 'no key'), nullif(event, key)))
+    END, ', or ' ORDER BY kind DESC, value, event) || '.'
+  FROM choice
+$$;
+
+CREATE OR REPLACE FUNCTION twinbox_read_in_any_source(topic text, its_consumer text, key_parts text, ids text[])
+RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
+LANGUAGE sql
+STABLE
+AS $$
+  WITH spelling AS MATERIALIZED (
+    SELECT given, value FROM twinbox_spellings(ids) WHERE kind = 'event' AND given !~ '^group-[0-9a-f]{1,12}$'
+  ),
+  source AS (
+    SELECT topic_name, source FROM pubsub_outbox_source WHERE topic_name = topic
+    UNION
+    SELECT topic_name, source
+    FROM (SELECT topic_name, source, event_key FROM pubsub_outbox UNION ALL SELECT topic_name, source, event_key FROM pubsub_outbox_scheduled) AS each
+    WHERE event_key IS NOT NULL AND left(event_key, 100) COLLATE "C" = ANY (ARRAY(SELECT left(value, 100) FROM spelling))
+    OFFSET 0
+  ),
+  found AS MATERIALIZED (
+    SELECT given, value, event
+    FROM spelling, source, outbox_event_id(topic, source, value) AS event
+    WHERE EXISTS (TABLE spelling) AND topic_name = topic AND outbox_origin(event) IS NOT NULL
+  )
+  SELECT given, 'event', value, event, its_consumer, key, stored, true
+  FROM found
+  LEFT JOIN inbox_messages_of(its_consumer, key_parts, ARRAY(SELECT event FROM found)) USING (event)
+  -- The operation payload reads an unknown id as the message key of another consumer's stored message, which may be of another event.
+  WHERE its_consumer IS NULL OR NOT EXISTS (
+    SELECT
+    FROM transactional_inbox_dead_letter AS l
+    WHERE l.consumer = ANY (ARRAY(SELECT consumer FROM twinbox_consumers(topic, '', NULL))) AND dead_letter_key = 'key:' || given AND erased_at IS NULL
+      AND (inbox_event_id(attributes) IN (SELECT event FROM found AS same WHERE same.given = found.given)) IS NOT TRUE
+    OFFSET 0)
+$$;
+
+COMMENT ON FUNCTION twinbox_read_in_any_source(text,text,text,text[]) IS
+  'Finds a topic''s events by their event keys, whatever their source, and even if their keys are no longer stored.';
+
+CREATE OR REPLACE FUNCTION twinbox_readings(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false)
+RETURNS TABLE (given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean, is_ambiguous boolean)
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+-- Avoid nested loops and table scans, because PostgreSQL cannot estimate the number of ids, and its statistics may date from empty tables.
+SET enable_nestloop TO off
+SET enable_seqscan TO off
+SET jit TO off
+SECURITY DEFINER
+AS $$
+  WITH reading AS (
+    SELECT * FROM twinbox_read_as_message(topic, its_consumer, key_parts, ids, read_payloads)
+    UNION ALL
+    SELECT * FROM twinbox_read_as_event(topic, source, its_consumer, key_parts, ids)
+  ),
+  further AS MATERIALIZED (
+    SELECT *
+    FROM twinbox_read_in_any_source(topic, its_consumer, key_parts, ARRAY(
+      SELECT unnest(ids) WHERE coalesce(CAST(nullif(current_setting('twinbox.any_source', true), '') AS boolean), source = '', true)
+      EXCEPT
+      -- The row that erase leaves for an id that it did not find is no match.
+      SELECT given FROM reading
+      WHERE is_known AND (kind <> 'stored' AND (SELECT message_id = '' AND outbox_origin(event) IS NULL FROM transactional_inbox_dead_letter WHERE id = stored)) IS NOT TRUE))
+  ),
+  known AS (
+    SELECT *
+    FROM reading
+    -- erase also accepts the custom message key of a message that has not arrived, so that remains a possible meaning.
+    WHERE CASE WHEN given NOT IN (SELECT given FROM further) THEN is_known
+               ELSE read_payloads AND kind = 'key' AND given !~* '^event:' AND consumer <> '' AND key_parts <> 'attributes.outbox_id' END
+    UNION ALL
+    TABLE further
+  ),
+  ambiguous AS (
+    SELECT DISTINCT given
+    FROM known AS a
+    JOIN known AS b USING (given)
+    WHERE CASE
+            WHEN a.kind = 'event' AND b.kind = 'event' THEN a.event <> b.event
+            WHEN (a.kind, a.value) = (b.kind, b.value) THEN false
+            ELSE ((a.consumer = b.consumer OR its_consumer = '') AND (a.event = b.event OR a.key = b.key OR a.stored = b.stored)) IS NOT TRUE
+          END
+    UNION
+    -- While the list of sources is incomplete, another event may have had the key.
+    SELECT given FROM further WHERE EXISTS (SELECT FROM pubsub_outbox_source WHERE topic_name = '' AND pubsub_outbox_source.source = '')
+  ),
+  -- For an id that was not found, guess from its prefix or format what kind of id it is.
+  unknown AS (
+    SELECT DISTINCT ON (given) *
+    FROM reading AS r
+    WHERE NOT EXISTS (SELECT FROM known WHERE given = r.given)
+    ORDER BY given, value = given,
+             CASE WHEN kind = 'stored' THEN 1 WHEN event = twinbox_uuid(value) AND key IS NOT NULL AND kind = 'event' THEN 2 WHEN kind = 'key' THEN 3 END,
+             event = twinbox_uuid(value) IS NOT TRUE
+  )
+  SELECT known.*, ambiguous.given IS NOT NULL FROM known LEFT JOIN ambiguous USING (given)
+  UNION ALL
+  SELECT given, kind, value, CASE WHEN kind = 'event' OR value = given THEN twinbox_uuid(value) ELSE event END, consumer,
+         CASE WHEN kind = 'key' OR event = twinbox_uuid(value) THEN key END, stored, false, false
+  FROM unknown
+$$;
+
+COMMENT ON FUNCTION twinbox_readings(text,text,text,text,text[],boolean) IS
+  'Returns every message or event that an id typed by an operator could mean. For example, 7 could be a stored message''s id, a message key or an event key. One match can have several rows, so use is_ambiguous to tell whether an id has several meanings. If its_consumer is NULL, only events are searched. With read_payloads, the topic''s payloads are searched for message keys too. An id without a match is tried in the topic''s other sources, unless a source is given. The setting twinbox.any_source overrides that.';
 
 CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean)
 RETURNS TABLE (repairs text, advice text)
@@ -141,6 +329,44 @@ BEGIN
   RETURN twinbox_audit_add('retire', why, ARRAY[it.part || ' ' || its_name]);
 END
 $$;
+
+CREATE OR REPLACE FUNCTION twinbox_spell_keys(its_topic text, its_source text, its_consumer text, own_key_parts text, ids text[], keys text[])
+RETURNS TABLE (id text, spelled text)
+LANGUAGE sql
+STABLE
+SET search_path FROM CURRENT
+SECURITY DEFINER
+AS $$
+  WITH listed AS (
+    SELECT DISTINCT id, given, event, topic_name AS topic
+    FROM unnest(ids, keys) AS listed (id, event_key),
+         coalesce(twinbox_uuid(id), (SELECT inbox_event_id(attributes) FROM transactional_inbox_dead_letter AS l
+                                     WHERE l.id = CAST(substring(listed.id FROM '^[0-9]{1,18}$') AS bigint))) AS event,
+         outbox_origin(event), unnest(ARRAY[event_key, 'event:' || event_key]) AS given
+    WHERE topic_name IS NOT NULL
+  ),
+  -- A key may be passed to a command for any of the topic's consumers, for no consumer (''), or for the outbox (NULL).
+  command AS (
+    SELECT topic, spellings, consumer, coalesce(key_parts, 'attributes.outbox_id') AS key_parts, row_number() OVER () AS n
+    FROM (SELECT topic, array_agg(given) AS spellings FROM listed GROUP BY topic) AS topics,
+         LATERAL (SELECT * FROM twinbox_consumers(topic, CASE WHEN its_topic IN (topic, '') THEN its_consumer END, own_key_parts)
+                  UNION VALUES ('', NULL), (NULL, NULL)) AS consumers
+  ),
+  reading AS MATERIALIZED (
+    SELECT n, given, event AS selected, key
+    FROM command, twinbox_readings(topic, CASE WHEN its_topic IN (topic, '') THEN its_source END, command.consumer, key_parts, spellings)
+    WHERE is_known AND NOT is_ambiguous
+  ),
+  tried AS (
+    SELECT id, event, given, count(DISTINCT n) = count(DISTINCT n) FILTER (WHERE selected = event OR key = outbox_message_key(key_parts, event)) AS works
+    FROM listed JOIN command USING (topic) LEFT JOIN reading USING (n, given)
+    GROUP BY id, event, given
+  )
+  SELECT DISTINCT ON (id) id, CASE WHEN works THEN given ELSE CAST(event AS text) END FROM tried ORDER BY id, works DESC, length(given)
+$$;
+
+COMMENT ON FUNCTION twinbox_spell_keys(text,text,text,text,text[],text[]) IS
+  'Returns what a listing shows for each event key, so that every command selects the listed event: the key, the key with a prefix, or the event''s id. Each of the ids is that of an event or a stored message.';
 
 CREATE OR REPLACE VIEW call_rule AS
 SELECT caution, state, string_to_array(allows, ' ') AS allows, kind IN ('untried', 'in doubt') AS is_in_doubt, repairs, advice, next_step
