@@ -59,7 +59,9 @@ class ReferenceListsTest extends CommandTestBase {
   void everyStateOfReconcileIsListedWithItsKind() throws IOException {
     List<String> states =
         jdbc.query(
-            read("sql/reconcile/states.sql").replace(":retention_days", "7"),
+            read("sql/reconcile/states.sql")
+                .replace(":retention_days", "7")
+                .replace(":is_on_demand", "true"),
             (row, number) ->
                 "`%s` | %s"
                     .formatted(
