@@ -246,6 +246,8 @@ CREATE TABLE reconcile_result (
   is_excused boolean,
   -- False once the result is known not to be in reconcile_open, so that the view need not read it again.
   may_be_open boolean NOT NULL DEFAULT true,
+  -- The oldest unread row that the nightly run of a query with a schedule has found, or infinity if there was none.
+  unread_since timestamptz,
   CONSTRAINT reconcile_result_pkey PRIMARY KEY (id),
   CONSTRAINT reconcile_result_known CHECK (result = ANY (ARRAY['balanced'::text, 'different'::text, 'not final'::text, 'nothing compared'::text, 'failed'::text]))
 );
@@ -1545,7 +1547,7 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- reconcile_record(comparison jsonb) RETURNS void
 --   Adds a row to reconcile_result. The row counts as accepted if an operator has accepted the same findings before.
---   Defined in V32, V40, V57.
+--   Defined in V32, V40, V57, V62.
 
 -- reconcile_status() RETURNS TABLE(consumer text, name text, state text, verdict bigint, latest bigint, balanced_at timestamptz, unconfirmed_since timestamptz)
 --   Returns the state of each comparison of totals that `reconcile` makes, such as 'different' or 'overdue'. "verdict" is

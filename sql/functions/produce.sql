@@ -318,13 +318,13 @@ AS $$
     GROUP BY topic_name, source
   )
   SELECT twinbox_refuse(format(
-    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If that name is still in use beside this one, repeat the run after its next run',
+    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If this error remains, the query reads older rows too: for a DATE column, set the next midnight, and otherwise exclude the old rows in query.sql. Only if that name is still in use beside this one, repeat the run after its next run',
     topic_name, source, unread)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
                             produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))
-                -- Leave out the rows that no twinbox.produce.from could skip. The keys of another source may match by coincidence.
-                WHERE (watermark < CAST(unread AS timestamptz)) IS NOT FALSE AND (known_hash = hash OR known_hash IS NOT NULL AND source = its_source))
+                -- The keys of another source may match by coincidence, and a newer row with another payload may be a correction.
+                WHERE known_hash = hash OR known_hash IS NOT NULL AND source = its_source AND (watermark < CAST(unread AS timestamptz)) IS NOT FALSE)
   ORDER BY unread DESC
 $$;
 

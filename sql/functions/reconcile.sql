@@ -178,9 +178,9 @@ SET search_path FROM CURRENT
 AS $$
   INSERT INTO reconcile_result
     (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, unsettled,
-     findings, first_lost_at, is_excused, accepted_at)
+     findings, first_lost_at, unread_since, is_excused, accepted_at)
   SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, coalesce(unsettled, 0),
-         findings, first_lost_at, is_excused, CASE WHEN reconcile_is_accepted(consumer, name, findings) THEN now() END
+         findings, first_lost_at, unread_since, is_excused, CASE WHEN reconcile_is_accepted(consumer, name, findings) THEN now() END
   FROM jsonb_populate_record(CAST(NULL AS reconcile_result), comparison);
 
   UPDATE reconcile_result

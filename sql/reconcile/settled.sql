@@ -60,17 +60,22 @@ recent AS (
   FROM produce_run
   WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0) AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since
 ),
--- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that a nightly `reconcile` has
--- found since that run. It may take three days to load and find one, so until then stop after the newest row that was read.
+-- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that the query's nightly
+-- `reconcile` has found. Unless that has only just looked, more may have been loaded since, so trust only what was read or is three days old.
+-- For the folder's own query, findings.sql knows the unread rows exactly.
 unread AS (
-  SELECT least(min(nightly.until), greatest((SELECT max(newest) + interval '1 second' FROM produce_run WHERE topic_name = :topic AND backfill = ''),
-                                            (SELECT until FROM services), now() - interval '3 days'))
+  SELECT min(least(unread_since, CASE WHEN (checked_at > now() - interval '2 hours' OR :has_chosen_until) IS NOT TRUE THEN trusted END))
   FROM source
   JOIN produce_schedule AS s USING (source)
-  LEFT JOIN reconcile_result AS nightly
-    ON nightly.topic_name = :topic AND name = '' AND scheduled AND unsettled = 0 AND checked_at > greatest(read_at, now() - interval '26 hours')
-  WHERE s.topic_name = :topic AND read_at > 'epoch'
-  HAVING count(*) > 0 AND NOT EXISTS (SELECT FROM source WHERE is_undated)
+  LEFT JOIN LATERAL (SELECT checked_at, unread_since
+                     FROM reconcile_result
+                     WHERE topic_name = :topic AND unread_since IS NOT NULL AND checked_at > greatest(read_at, now() - interval '26 hours')
+                       AND (consumer = :topic || '/' || s.source OR NOT starts_with(consumer, :topic || '/'))
+                     ORDER BY checked_at DESC LIMIT 1) AS nightly ON true,
+       -- An open difference can only end if its time range is compared again.
+       greatest((SELECT max(newest) + interval '1 second' FROM produce_run WHERE topic_name = :topic AND backfill = ''),
+                (SELECT until FROM services), now() - interval '3 days', CAST(:different_until AS timestamptz)) AS trusted
+  WHERE s.topic_name = :topic AND read_at > 'epoch' AND NOT is_undated AND NOT (:has_query AND source = :source)
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (TABLE recent), (TABLE unread))) AS until,

@@ -30,6 +30,7 @@ inherited AS (
 )
 SELECT origin, coalesce(:chosen_from, greatest(origin, least(:period, open, faulty, (TABLE followed), (TABLE unconfirmed), (TABLE inherited)))) AS from,
        :has_query AND EXISTS (SELECT FROM reconcile_open WHERE consumer = :topic || '/' || :source AND consumer <> :folder) AS query_had_faults,
+       (SELECT max(until) FROM reconcile_open JOIN reconcile_result USING (consumer, name, checked_at) WHERE consumer = :consumer AND name = ANY (:pairs)) AS different_until,
        faulty IS NOT NULL AS had_faults, known_lost_at, first_checked_at, has_event_results
 FROM (SELECT least(:origin, min(balanced)), min(least(uncompared, different)) FROM pair) AS span (origin, open),
      (SELECT min(since), min(first_lost_at) FROM reconcile_open WHERE consumer = :folder AND name = '') AS fault (faulty, known_lost_at),

@@ -17,7 +17,7 @@ FROM (VALUES
   (7, 'failing', 'pending', 'The handler or the call has failed. These messages will be tried again.'),
   (8, 'held back', 'pending', 'These messages wait for an earlier message with the same ordering key, which is being tried again.'),
   (9, 'unread and due', 'fault', CASE WHEN :is_on_demand THEN 'These rows have waited for longer than twinbox.produce.max-wait. Check them with preview, and emit them only if they may be billed.'
-                                      ELSE 'These rows are still not emitted: they came too late for the query''s last run, or it has never run.' END),
+                                      ELSE 'These rows are still not emitted: they came too late for the query''s last run, or it has never run. A run also emits all newer rows, so check them with preview first.' END),
   (9, 'missing', 'fault', 'These rows are in BigQuery, but not in the outbox.'),
   (10, 'duplicated', 'fault', 'BigQuery has several rows with the same event_key. Only one was emitted. Give each row its own key.'),
   (10, 'changed', 'fault', 'These event keys were used again with another payload or due time, which was not emitted. An event with a new event_key is booked and charged in addition to the first. To correct an amount, emit only the difference, such as a refund. Then accept the changed rows.'),

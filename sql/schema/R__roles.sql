@@ -166,7 +166,7 @@ BEGIN
   GRANT SELECT (at, action, name) ON twinbox_audit TO twinbox_reconcile;
   GRANT SELECT (part, name, paused_at) ON twinbox_pause TO twinbox_reconcile;
   GRANT SELECT ON twinbox_database, twinbox_restore, produce_schedule, twinbox_part TO twinbox_reconcile;
-  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed, findings, is_excused)
+  GRANT SELECT (topic_name, consumer, name, scheduled, checked_at, since, until, result, unsettled, accepted_at, bytes_billed, findings, is_excused, unread_since)
     ON reconcile_result TO twinbox_reconcile;
   GRANT SELECT (seq, id, topic_name, created_at, payload_hash) ON pubsub_outbox TO twinbox_reconcile;
   GRANT SELECT (id, topic_name, due_at, scheduled_at) ON pubsub_outbox_scheduled TO twinbox_reconcile;

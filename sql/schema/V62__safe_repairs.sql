@@ -1,4 +1,10 @@
--- Lets commands find an event by its key, whatever its source. No existing table is locked or changed.
+-- Lets commands find an event by its key, whatever its source, and lets a consumer's reconcile know of its query's unread rows.
+
+SELECT twinbox_lock_with_retries('LOCK reconcile_result');
+
+ALTER TABLE reconcile_result ADD COLUMN unread_since timestamptz;
+
+COMMENT ON COLUMN reconcile_result.unread_since IS 'The oldest unread row that the nightly run of a query with a schedule has found, or infinity if there was none.';
 
 CREATE TABLE pubsub_outbox_source (
   topic_name text COLLATE "C" NOT NULL,
@@ -112,18 +118,36 @@ AS $$
     GROUP BY topic_name, source
   )
   SELECT twinbox_refuse(format(
-    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If that name is still in use beside this one, repeat the run after its next run',
+    'This run has rows that were already emitted to the topic %s with the source %s, and would be applied again. Set twinbox.produce.from=%s to begin where that query has stopped (docs/change-a-running-system.md#change-a-name). If this error remains, the query reads older rows too: for a DATE column, set the next midnight, and otherwise exclude the old rows in query.sql. Only if that name is still in use beside this one, repeat the run after its next run',
     topic_name, source, unread)) IS NULL
   FROM earlier
   WHERE EXISTS (SELECT FROM unnest(topics, event_keys, hashes, watermarks) AS row (topic, key, hash, watermark),
                             produce_known(outbox_event_id(coalesce(nullif(topic, its_topic), topic_name), source, key))
-                -- Leave out the rows that no twinbox.produce.from could skip. The keys of another source may match by coincidence.
-                WHERE (watermark < CAST(unread AS timestamptz)) IS NOT FALSE AND (known_hash = hash OR known_hash IS NOT NULL AND source = its_source))
+                -- The keys of another source may match by coincidence, and a newer row with another payload may be a correction.
+                WHERE known_hash = hash OR known_hash IS NOT NULL AND source = its_source AND (watermark < CAST(unread AS timestamptz)) IS NOT FALSE)
   ORDER BY unread DESC
 $$;
 
 COMMENT ON FUNCTION produce_refuse_early_start(text,text,text[],text[],bytea[],timestamp with time zone[]) IS
   'Fails if a run would repeat rows because twinbox.produce.from is too early after a rename, and otherwise returns NULL.';
+
+CREATE OR REPLACE FUNCTION reconcile_record(comparison jsonb)
+RETURNS void
+LANGUAGE sql
+SECURITY DEFINER
+SET search_path FROM CURRENT
+AS $$
+  INSERT INTO reconcile_result
+    (topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, unsettled,
+     findings, first_lost_at, unread_since, is_excused, accepted_at)
+  SELECT topic_name, consumer, name, scheduled, since, until, result, reason, groups, differing, totals, examples, bytes_billed, origin, coalesce(unsettled, 0),
+         findings, first_lost_at, unread_since, is_excused, CASE WHEN reconcile_is_accepted(consumer, name, findings) THEN now() END
+  FROM jsonb_populate_record(CAST(NULL AS reconcile_result), comparison);
+
+  UPDATE reconcile_result
+  SET may_be_open = false
+  WHERE may_be_open AND consumer = comparison ->> 'consumer' AND id NOT IN (SELECT id FROM reconcile_open);
+$$;
 
 CREATE OR REPLACE FUNCTION twinbox_choices(topic text, source text, its_consumer text, key_parts text, id text, read_payloads boolean)
 RETURNS text
@@ -299,7 +323,7 @@ BEGIN
     WHEN it.seen_at > now() - interval '2 minutes'
       THEN 'it has been running in the last two minutes. Remove its folder from the deployment, wait, and try again'
     WHEN EXISTS (SELECT FROM transactional_inbox_dead_letter WHERE consumer = its_name AND discarded_at IS NULL)
-      THEN 'it has stored messages. Deploy it again until it has applied them. Only if they must never be applied, give them up with inbox-discard --ids=all:stored'
+      THEN 'it has stored messages. Deploy it again until it has applied them. Only if they must never be applied, give them up with inbox-discard --ids=all:stored --consumer=' || its_name
     WHEN EXISTS (SELECT FROM transactional_inbox_call AS c WHERE consumer = its_name AND NOT waived AND (open_calls > 0 OR answer IS NOT NULL OR partly_done)
                    AND NOT EXISTS (SELECT FROM transactional_inbox WHERE consumer = its_name AND idempotency_key = c.idempotency_key))
       THEN 'it has begun calls whose messages are not applied. Deploy it again until it has finished them. If its subscription is gone, reconcile says how to deliver them again'

@@ -89,6 +89,7 @@ final class EventVerdict {
     boolean isBlind = settled.is("had_faults") && !facts.containsKey("findings");
     boolean isPartial = until != null || settled.count("waiting") > 0 || isUnprovable || isBlind;
     columns.put("unsettled", isPartial ? 1 : 0);
+    columns.put("unread_since", scheduled && until == null ? facts.get("unread_since") : null);
     Result result = Result.BALANCED;
     if (folder.error != null) {
       result = Result.FAILED;

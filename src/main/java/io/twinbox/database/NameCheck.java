@@ -13,6 +13,7 @@ import io.twinbox.files.SqlText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,11 @@ public class NameCheck {
     for (FirstUnread old : others) {
       Instant from =
           Binder.get(settings).bind("twinbox.produce.from", Instant.class).orElse(Instant.MIN);
-      if (from.isAfter(Instant.parse(old.time))) {
+      Instant unread = Instant.parse(old.time);
+      // The rows of a DATE column are all dated at midnight, so no row lies before the next one.
+      Instant day = unread.truncatedTo(ChronoUnit.DAYS);
+      boolean isDate = unread.equals(day.plus(1, ChronoUnit.MICROS));
+      if (from.isAfter(isDate ? day.plus(1, ChronoUnit.DAYS) : unread)) {
         log.warn(
             "twinbox.produce.from is later than the last row of {} with the source {}. If this query replaces that one, the rows in between are never read. To emit them, run `twinbox backfill --topic={} --source={} --from={} --until={}`",
             old.topic,

@@ -114,8 +114,10 @@ public final class Ticks {
     if (planned == null || !planned.isAfter(last.plus(DAY)) || !next.isAfter(planned.plus(DAY))) {
       return null;
     }
+    // A query that has never run cannot have missed a run from long before its planned one.
+    Instant earliest = row.ranAt == null ? planned.minus(DAY) : last;
     Instant moved =
-        schedule.next(Comparators.max(last, planned.minus(Duration.between(planned, next))));
+        schedule.next(Comparators.max(earliest, planned.minus(Duration.between(planned, next))));
     return moved.isAfter(row.now) ? null : moved;
   }
 

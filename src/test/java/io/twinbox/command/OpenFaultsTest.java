@@ -351,6 +351,37 @@ class OpenFaultsTest extends TotalsTestBase {
   }
 
   @Test
+  void aPendingEventOfAnotherConsumerDoesNotEndTheTimeRange() throws IOException {
+    loadARowAfterTheRun("on-demand", 5, Duration.ofHours(-1));
+    jdbc.execute(
+        """
+        SELECT reconcile_record(jsonb_build_object(
+          'topic_name', 'orders', 'consumer', 'reports', 'name', '', 'scheduled', true, 'since', 'epoch', 'until', now() - interval '6 days',
+          'result', 'balanced', 'groups', 0, 'differing', 0, 'totals', '[]'::jsonb, 'examples', '[]'::jsonb, 'bytes_billed', 0))
+        """);
+    assertThat(result()).isEqualTo("different");
+  }
+
+  @Test
+  void aDifferenceAfterTheNewestRowIsFoundOnceTheQueryHasNoUnreadRows() throws IOException {
+    queryInItsOwnFolder();
+    topicFile("usage/query.sql", QUERY + " AND customer <> 'loaded'");
+    loadARowAfterTheRun("on-demand", 1, Duration.ofHours(1));
+    String ledger = "ledger/revenue different needs repair";
+    reconcile("--until=" + now.minus(Duration.ofHours(30)));
+    assertThat(trouble()).as("With --until").containsExactly(ledger);
+    jdbc.execute("DELETE FROM reconcile_result");
+
+    run("reconcile", topicDir.resolve("usage").toString(), "--scheduled");
+    assertThat(troubleAfterANight()).containsExactly(ledger);
+
+    jdbc.execute("UPDATE reconcile_result SET checked_at = checked_at - interval '5 hours'");
+    row("loaded", "EUR", null, "1", now.minus(Duration.ofHours(38)).toString());
+    reconcile();
+    assertThat(trouble()).as("After the correction").isEmpty();
+  }
+
+  @Test
   void aRowThatTheQueryOverlooksIsStillADifference() throws IOException {
     query(QUERY + " AND customer <> 'loaded'");
     loadARowAfterTheRun("on-demand", 3, Duration.ofHours(1));

@@ -87,7 +87,9 @@ class RetireTest extends CommandTestBase {
         .isNotEmpty()
         .allMatch(it -> it.startsWith("The consumer is not running"));
     assertThat(commit("retire --name=gone")).isOne();
-    assertThat(err.toString()).contains("--ids=all:stored");
+    assertThat(err.toString()).contains("--ids=all:stored --consumer=gone");
+    settings.put("twinbox.consumer", "");
+    assertThat(commit("inbox-discard --ids=all:stored")).isNotZero();
 
     jdbc.execute("UPDATE transactional_inbox_consumer SET seen_at = now()");
     assertThat(commit("inbox-discard --consumer=gone --ids=all:stored")).isOne();

@@ -99,6 +99,8 @@ class TicksTest {
     "0, -1 hour, 30 days, true",
     "7, 3 days, 27 days, true",
     "0, 1 hour, 23 hours, false",
+    "0, 1 hour, , true",
+    "3, 20 hours, , false",
     "8, 20 days, 10 days, false",
     "20, 2 days, 28 days, false"
   })
@@ -108,7 +110,9 @@ class TicksTest {
     assumeTrue(time.getDayOfMonth() <= 28, "Some months lack this day");
     String changed = "0 %d %d * * UTC".formatted(time.getHour(), time.getDayOfMonth());
     set("seen_at = now() - interval '1 hour', due_at = now() + interval '%s'".formatted(oldNext));
-    succeed(oldLast);
+    if (oldLast != null) {
+      succeed(oldLast);
+    }
 
     assertThat(runs(changed)).isFalse();
     assertThat(runs(changed)).isFalse();

@@ -117,6 +117,21 @@ class SeparateRunsTest extends TwinboxTest {
     assertRefusedUntilItSkipsOldRows("topic.name=sales");
   }
 
+  @Test
+  void aRenamedSourceWithoutRowTimesIsRefusedWhateverItsStart() throws IOException {
+    topicFile(
+        "query.sql",
+        "SELECT 'K' AS event_key, 'P' AS payload, @since AS watermark FROM UNNEST([1]) WHERE @since < @until");
+    produce();
+    jdbc.execute("SELECT twinbox_accept_name('twinbox.source', 'orders', 'new', 'test')");
+
+    assertThatThrownBy(
+            () -> produce("twinbox.source=new", "twinbox.produce.from=2026-03-02T00:00:00Z"))
+        .isInstanceOf(AssertionError.class);
+    assertThat(count("produce_run WHERE error LIKE '%exclude the old rows%'")).isOne();
+    assertThat(count("pubsub_outbox")).isOne();
+  }
+
   private void assertRefusedUntilItSkipsOldRows(String name) {
     String advice = "twinbox.produce.from=2026-03-01T10:00:00.000001Z";
     assertThatThrownBy(() -> produce(name)).isInstanceOf(AssertionError.class);
