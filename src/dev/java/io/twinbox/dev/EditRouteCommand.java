@@ -41,7 +41,7 @@ final class EditRouteCommand implements Callable<Integer> {
                 () ->
                     new IllegalArgumentException(
                         "Only the routes produce, publish, consume and apply can be copied (docs/edit-built-in-routes.md)."));
-    if (!Files.isDirectory(folder) || RouteCopyCheck.misplaced(route, folder).isPresent()) {
+    if (!Files.isDirectory(folder) || new RouteCopyCheck().misplaced(route, folder).isPresent()) {
       throw new IllegalArgumentException(
           "%s does not run the route %s. Pass %s."
               .formatted(Folders.absolute(folder), name, route.folderKind));

@@ -38,8 +38,9 @@ public final class ProjectCheck {
   public static List<Finding> check(List<Path> folders, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     Map<List<String>, Path> subscribers = new HashMap<>();
+    RouteCopyCheck copies = new RouteCopyCheck();
     for (Path dir : folders) {
-      findings.addAll(RouteCopyCheck.check(dir, served));
+      findings.addAll(copies.check(dir, served));
       String topic = setting(dir, "topic.name");
       String outer = setting(Folders.above(dir), "topic.name");
       if (!topic.isEmpty() && !outer.isEmpty() && !topic.equals(outer)) {

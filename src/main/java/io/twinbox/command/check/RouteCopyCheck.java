@@ -16,6 +16,7 @@ import io.twinbox.serve.RouteSets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,9 +32,10 @@ public final class RouteCopyCheck {
   private static final String SET_FOR_EACH_EVENT =
       "Remove this step, and set the attribute for each event, in query.sql or with outbox_put.";
 
-  private RouteCopyCheck() {}
+  /** Each copy is compared with all folders, whose settings are slow to read. */
+  private final Map<Path, Folder> folders = new HashMap<>();
 
-  static List<Finding> check(Path dir, List<? extends Environment> served) {
+  List<Finding> check(Path dir, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     EditableRoute.copiedInto(dir).forEach(route -> misplaced(route, dir).ifPresent(findings::add));
     if (EditableRoute.PUBLISH.hasCopyIn(dir)) {
@@ -46,7 +48,7 @@ public final class RouteCopyCheck {
     return findings;
   }
 
-  public static Optional<Finding> misplaced(EditableRoute route, Path dir) {
+  public Optional<Finding> misplaced(EditableRoute route, Path dir) {
     return RouteSets.of(folder(dir), ofSameTopic(dir)).contains(route.routeSet)
         ? Optional.empty()
         : Optional.of(
@@ -57,7 +59,7 @@ public final class RouteCopyCheck {
                 "The copy belongs in %s.".formatted(route.folderKind)));
   }
 
-  private static List<Finding> attributesInUse(Path dir, List<? extends Environment> served) {
+  private List<Finding> attributesInUse(Path dir, List<? extends Environment> served) {
     List<Finding> findings = new ArrayList<>();
     for (Map.Entry<String, ProcessorDefinition<?>> attribute :
         new RouteCopy(camelOf(dir, served), EditableRoute.PUBLISH, dir).attributes().entrySet()) {
@@ -120,15 +122,15 @@ public final class RouteCopyCheck {
     return TopicCamel.create(TopicSettings.read(dir, Map.of()), TopicCheck.NO_DATABASE);
   }
 
-  private static List<Folder> ofSameTopic(Path dir) {
+  private List<Folder> ofSameTopic(Path dir) {
     String topic = folder(dir).topic();
     return Folders.in(List.of(Folders.project(dir).orElse(dir))).stream()
-        .map(RouteCopyCheck::folder)
+        .map(this::folder)
         .filter(other -> other.topic().equals(topic))
         .toList();
   }
 
-  private static Folder folder(Path dir) {
-    return Folder.readNames(Folders.real(dir));
+  private Folder folder(Path dir) {
+    return folders.computeIfAbsent(Folders.real(dir), Folder::readNames);
   }
 }
