@@ -15,8 +15,10 @@ import io.twinbox.local.rows.SourceTables;
 import io.twinbox.local.schema.ThrowawayDatabase;
 import io.twinbox.local.schema.ThrowawayServer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.core.env.Environment;
@@ -24,6 +26,7 @@ import org.springframework.core.env.Environment;
 /** The main class of twinbox-dev.jar, which adds local backends and project tools to Twinbox. */
 public final class TwinboxDev implements LocalBackends {
 
+  private final List<CompletableFuture<Void>> background = new ArrayList<>();
   private ThrowawayServer server;
   private Map<String, Object> bigQuery;
 
@@ -36,7 +39,11 @@ public final class TwinboxDev implements LocalBackends {
       if (Shell.LAUNCHER == null && arguments[0].matches("check|test")) {
         new Thread(QuickCompiler::use, "compiler").start();
       }
-      System.exit(Commands.run(TwinboxApplication::run, new TwinboxDev(), arguments));
+      TwinboxDev dev = new TwinboxDev();
+      int exitCode = Commands.run(TwinboxApplication::run, dev, arguments);
+      // A server that is still starting would leave its temporary files behind.
+      dev.background.forEach(CompletableFuture::join);
+      System.exit(exitCode);
     } else {
       TwinboxApplication.run(arguments);
     }
@@ -103,12 +110,36 @@ public final class TwinboxDev implements LocalBackends {
   }
 
   @Override
-  public TestDatabase database(
+  public synchronized TestDatabase database(
       Path folder, String url, Consumer<Object> warnings, Consumer<Object> notes) {
     if (server == null) {
       server = start(url);
     }
     return new ThrowawayDatabase(server, folder, warnings, notes);
+  }
+
+  @Override
+  public void expectDatabase(Path folder) {
+    inBackground(() -> prepareDatabase(folder));
+  }
+
+  private synchronized void prepareDatabase(Path folder) {
+    if (server == null) {
+      server = start(null);
+      ThrowawayDatabase.prepareTemplate(server, folder);
+    }
+  }
+
+  @Override
+  public void expectQueries() {
+    inBackground(LocalBigQuery::loadEngine);
+  }
+
+  /** Ignores a failure, because the command then repeats the work, and reports it in its place. */
+  private void inBackground(Runnable work) {
+    background.add(
+        CompletableFuture.runAsync(work, task -> new Thread(task, "prepare").start())
+            .exceptionally(ignored -> null));
   }
 
   private static ThrowawayServer start(String url) {

@@ -87,6 +87,12 @@ final class CheckCommand implements Callable<Integer> {
       return 1;
     }
     List<Path> folders = Folders.in(roots);
+    if (local != null && devServer.url() == null) {
+      folders.stream().filter(this::hasTables).findFirst().ifPresent(local::expectDatabase);
+    }
+    if (local != null && folders.stream().anyMatch(CheckCommand::hasSchemas)) {
+      local.expectQueries();
+    }
     List<Finding> ofProject = ProjectCheck.check(folders);
     List<Object> projectWarnings = new ArrayList<>(ProjectCheck.sharedNames(folders));
     RemovedFolders.check(roots, fix ? out::println : null, projectWarnings::add);
@@ -97,8 +103,8 @@ final class CheckCommand implements Callable<Integer> {
       ofProject.stream()
           .filter(finding -> Folders.isSame(Folders.above(Path.of(finding.file())), folder))
           .forEach(mistakes::add);
-      boolean hasTables = !database && local != null && !Folders.tables(folder).isEmpty();
-      try (TestDatabase tables = hasTables ? devServer.database(local, folder, remarks) : null) {
+      try (TestDatabase tables =
+          hasTables(folder) ? devServer.database(local, folder, remarks) : null) {
         remarks.about(folder);
         if (fix) {
           FolderCheck.fix(folder, out::println);
@@ -154,6 +160,14 @@ final class CheckCommand implements Callable<Integer> {
     return remarks.exitCode(passed);
   }
 
+  private boolean hasTables(Path folder) {
+    return !database && local != null && !Folders.tables(folder).isEmpty();
+  }
+
+  private static boolean hasSchemas(Path folder) {
+    return !Folders.list(folder, "*.schema.json").isEmpty();
+  }
+
   private List<Finding> check(Path folder, TestDatabase tables, Consumer<Finding> warnings)
       throws SQLException, IOException {
     if (database) {
@@ -175,7 +189,7 @@ final class CheckCommand implements Callable<Integer> {
     if (!Folders.hasQuery(folder)) {
       return;
     }
-    if (Folders.list(folder, "*.schema.json").isEmpty()) {
+    if (!hasSchemas(folder)) {
       notChecked(folder, "query.sql", "there is no DATASET.TABLE.schema.json");
     } else if (!local.bigQuery().isEmpty()) {
       new GivenRows(folder, TopicSettings.read(folder, local.bigQuery())).check(remarks::note);

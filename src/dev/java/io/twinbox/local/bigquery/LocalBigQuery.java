@@ -70,6 +70,13 @@ public final class LocalBigQuery implements AutoCloseable {
     CompletableFuture.runAsync(GoogleSql::get, threads);
   }
 
+  /** Loads the native library, if this machine has one. */
+  public static void loadEngine() {
+    if (MISSING == null) {
+      GoogleSql.get();
+    }
+  }
+
   /** ZetaSQL's library exists for macOS and for Linux with glibc, on x86-64. */
   private static String missingEngine() {
     String system = System.getProperty("os.name") + " on " + System.getProperty("os.arch");

@@ -42,7 +42,7 @@ public final class ThrowawayDatabase implements TestDatabase {
     this.server = server;
     List<Path> files = Folders.tables(folder);
     TeamSchema schema = new TeamSchema(files, server);
-    name = server.create(schema.home(), template -> createTwinboxTables(template, schema.home()));
+    name = server.copy(template(server, schema.home()));
     try {
       schema.loadInto(name);
       rights = files.isEmpty() ? null : Rights.grant(folder, server, name, warnings, notes);
@@ -65,9 +65,18 @@ public final class ThrowawayDatabase implements TestDatabase {
     }
   }
 
+  /** Creates the template with Twinbox's tables, of which a folder's database will be a copy. */
+  public static void prepareTemplate(ThrowawayServer server, Path folder) {
+    template(server, new TeamSchema(Folders.tables(folder), server).home());
+  }
+
+  private static String template(ThrowawayServer server, String home) {
+    return server.template(home, name -> createTwinboxTables(server.dataSource(name), home));
+  }
+
   /** Runs Twinbox's migrations directly, because Flyway would take a second to start. */
-  private void createTwinboxTables(String template, String home) {
-    JdbcTemplate jdbc = new JdbcTemplate(server.dataSource(template));
+  private static void createTwinboxTables(DataSource template, String home) {
+    JdbcTemplate jdbc = new JdbcTemplate(template);
     jdbc.execute(
         (Connection session) -> {
           JdbcTemplate one = jdbc(session);

@@ -90,22 +90,18 @@ public final class ThrowawayServer implements AutoCloseable {
     return copy("template0");
   }
 
-  /**
-   * Creates a database by copying a template database, and returns the copy's name. There is one
-   * template for each {@code kind}, which {@code work} fills when it is first needed.
-   */
-  String create(String kind, Consumer<String> work) {
-    return copy(
-        templates.computeIfAbsent(
-            kind,
-            key -> {
-              String template = create();
-              work.accept(template);
-              return template;
-            }));
+  /** Returns the template database of a {@code kind}, which {@code work} fills the first time. */
+  String template(String kind, Consumer<String> work) {
+    return templates.computeIfAbsent(
+        kind,
+        key -> {
+          String template = create();
+          work.accept(template);
+          return template;
+        });
   }
 
-  private synchronized String copy(String template) {
+  synchronized String copy(String template) {
     if (isClosed) {
       throw new IllegalStateException("Stopped.");
     }

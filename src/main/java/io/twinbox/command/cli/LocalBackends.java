@@ -20,6 +20,12 @@ public interface LocalBackends {
   TestDatabase database(
       Path folder, String server, Consumer<Object> warnings, Consumer<Object> notes);
 
+  /** Begins to start the jar's PostgreSQL in the background, for a folder's {@link #database}. */
+  default void expectDatabase(Path folder) {}
+
+  /** Begins to load the local BigQuery's engine in the background. */
+  default void expectQueries() {}
+
   /** Returns the settings for the local BigQuery, or none if this machine cannot run it. */
   Map<String, Object> bigQuery();
 
