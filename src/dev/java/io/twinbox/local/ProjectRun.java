@@ -220,8 +220,9 @@ public final class ProjectRun implements AutoCloseable {
     twinboxes = new Twinboxes(folders.stream().filter(Folder::isConsumer).count());
     LocalTwinboxes local = new LocalTwinboxes(backends, arguments, out);
     Map<Folder, List<String>> routes = new LinkedHashMap<>();
+    folders.forEach(folder -> routes.put(folder, local.load(folder, folders, twinboxes)));
     for (Folder folder : folders) {
-      routes.put(folder, local.load(folder, folders, twinboxes));
+      twinboxes.awaitLoaded(folder);
       out.printf("%s: %s%n", folder.dir(), String.join(", ", routes.get(folder)));
     }
     twinboxes.start();

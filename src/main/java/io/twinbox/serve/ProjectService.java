@@ -87,6 +87,10 @@ public final class ProjectService implements AutoCloseable {
         (folder, pool) -> {
           Map<String, String> overrides = overrides(folder, settings.of(folder), pool);
           twinboxes.load(folder, settings.withoutFiles(folder), overrides, health);
+        });
+    pools.forEach(
+        (folder, pool) -> {
+          twinboxes.awaitLoaded(folder);
           log.info(
               "Loaded {}: {}, with up to {} connections",
               folder.dir(),

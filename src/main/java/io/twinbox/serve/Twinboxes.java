@@ -1,5 +1,7 @@
 package io.twinbox.serve;
 
+import static java.util.concurrent.CompletableFuture.anyOf;
+
 import com.google.common.collect.Maps;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -13,10 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.apache.camel.CamelContext;
 import org.apache.camel.spring.boot.CamelContextConfiguration;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringApplication.AbandonedRunException;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -31,16 +36,27 @@ import org.springframework.core.env.ConfigurableEnvironment;
  *
  * <p>Each context loads on its own thread, which blocks just before the routes start. So a mistake
  * in the last folder is found before the first folder has received a message.
+ *
+ * <p>Several folders create their beans at once. Before that, each sets up the log, and after that,
+ * each exports its beans and builds its routes. Both change the JVM's state, so folders take turns.
  */
 public final class Twinboxes implements AutoCloseable {
 
   private static final String FOLDER = "management.metrics.tags.folder";
 
+  /** More gain nothing, because a third of a folder's work cannot overlap with another's. */
+  private static final int AT_ONCE = Math.min(3, Runtime.getRuntime().availableProcessors());
+
+  /** The stages of a folder's start. They fail if the start does. */
+  private record Stages(
+      CompletableFuture<?> hasBeans,
+      CompletableFuture<?> hasRoutes,
+      CompletableFuture<ConfigurableApplicationContext> context) {}
+
   /** Completes with true when the routes may start, or with false if startup is aborted. */
   private final CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
 
-  private final Map<Folder, CompletableFuture<ConfigurableApplicationContext>> loaded =
-      new LinkedHashMap<>();
+  private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
   private final HeapShare heap;
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
@@ -50,7 +66,7 @@ public final class Twinboxes implements AutoCloseable {
     LoggingSystem.get(getClass().getClassLoader()).cleanUp();
   }
 
-  /** Builds the folder's routes, which do not run until {@link #start} is called. */
+  /** Begins to build the folder's routes, which do not run until {@link #start} is called. */
   public void load(
       Folder folder, ConfigurableEnvironment environment, Map<String, String> overrides) {
     load(folder, environment, overrides, Map.of());
@@ -71,11 +87,25 @@ public final class Twinboxes implements AutoCloseable {
     String[] options =
         settings.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
 
+    List<Stages> earlier = List.copyOf(loaded.values());
+    CompletableFuture<Void> hasSettings = new CompletableFuture<>();
+    CompletableFuture<Void> hasBeans = new CompletableFuture<>();
     CompletableFuture<Void> built = new CompletableFuture<>();
     SpringApplication application = new SpringApplication();
     application.setEnvironment(environment);
     application.addInitializers(
         (GenericApplicationContext context) -> {
+          hasSettings.complete(null);
+          // The first folder migrates the database while it creates its beans.
+          awaitTurn(earlier, 1, Stages::hasBeans);
+          awaitTurn(earlier, earlier.size() + 1 - AT_ONCE, Stages::hasRoutes);
+          context.registerBean(
+              SmartInitializingSingleton.class,
+              () ->
+                  () -> {
+                    hasBeans.complete(null);
+                    awaitTurn(earlier, earlier.size(), Stages::hasRoutes);
+                  });
           context.registerBean(HeapShare.class, () -> heap);
           context.registerBean(Gate.class, () -> new Gate(built, mayWork));
           if (isFirst) {
@@ -86,8 +116,27 @@ public final class Twinboxes implements AutoCloseable {
         });
     CompletableFuture<ConfigurableApplicationContext> context =
         CompletableFuture.supplyAsync(() -> application.run(options), FolderInLog.threadOf(folder));
-    loaded.put(folder, context);
-    await(folder, CompletableFuture.anyOf(built, context));
+    loaded.put(folder, new Stages(anyOf(hasBeans, context), anyOf(built, context), context));
+    anyOf(hasSettings, context).exceptionally(reportedLater -> null).join();
+  }
+
+  /** Waits for a stage of the first folders. If one fails, this start ends without a message. */
+  private void awaitTurn(
+      List<Stages> folders, int count, Function<Stages, CompletableFuture<?>> stage) {
+    boolean hasFailed =
+        folders.stream()
+            .limit(Math.max(0, count))
+            .anyMatch(other -> stage.apply(other).handle((done, e) -> e != null).join());
+    if (hasFailed || mayWork.isDone()) {
+      throw new AbandonedRunException();
+    }
+  }
+
+  /** Waits until a folder's routes are built, or throws. Call it in the order of {@link #load}. */
+  public void awaitLoaded(Folder folder) {
+    if (loaded.containsKey(folder)) {
+      await(folder, loaded.get(folder).hasRoutes());
+    }
   }
 
   static Map<String, String> readSettings(String name) {
@@ -120,9 +169,10 @@ public final class Twinboxes implements AutoCloseable {
   }
 
   public void start() {
+    loaded.keySet().forEach(this::awaitLoaded);
     mayWork.complete(true);
     Map<Folder, ConfigurableApplicationContext> started = new LinkedHashMap<>();
-    loaded.forEach((folder, context) -> started.put(folder, await(folder, context)));
+    loaded.forEach((folder, stages) -> started.put(folder, await(folder, stages.context())));
     List<PrometheusRegistry> metrics =
         started.values().stream()
             .flatMap(context -> context.getBeanProvider(PrometheusRegistry.class).stream())
@@ -186,6 +236,7 @@ public final class Twinboxes implements AutoCloseable {
             folder ->
                 folder
                     .getValue()
+                    .context()
                     .thenAcceptAsync(
                         ConfigurableApplicationContext::close,
                         FolderInLog.threadOf(folder.getKey()))

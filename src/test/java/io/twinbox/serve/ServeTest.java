@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code serve} in this JVM on the sample project, except its topic that needs BigQuery. */
 @Tag("slow")
@@ -180,15 +182,17 @@ class ServeTest {
         .contains("\"inbox mail\":\"dead letter\"", "\"inbox payments\":\"paused\"");
   }
 
-  @Test
-  void anInvalidRouteInOneFolderAbortsStartupBeforeAnyEventIsProcessed() throws Exception {
-    project.write("stock/mail/handle.camel.yaml", "- from: [");
+  @ParameterizedTest
+  @ValueSource(strings = {"orders/payments", "stock/mail"})
+  void anInvalidRouteInOneFolderAbortsStartupBeforeAnyEventIsProcessed(String folder)
+      throws Exception {
+    project.write(folder + "/handle.camel.yaml", "- from: [");
     services.order(1, 1);
     services.pubSub.addBacklog(
         "projects/promises/topics/orders",
         List.of(PubsubMessage.newBuilder().putAttributes("outbox_id", "1").build()));
 
-    assertThatThrownBy(this::start).hasMessageEndingWith("stock/mail did not start.");
+    assertThatThrownBy(this::start).hasMessageEndingWith(folder + " did not start.");
     assertThat(status("readiness")).isEqualTo(503);
     service.close();
 
