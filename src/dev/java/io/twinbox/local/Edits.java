@@ -5,7 +5,9 @@ import io.twinbox.files.Changes.Change;
 import io.twinbox.files.Folders;
 import io.twinbox.files.Includes;
 import io.twinbox.local.rows.SourceTables;
+import io.twinbox.serve.Folder;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,11 +19,26 @@ final class Edits {
   private static final String DATA_FILES =
       "topic\\.properties|query\\.sql|.+\\..+" + SourceTables.ROWS;
 
-  private static final String READ_AT_START =
-      ".+\\.((operation|metric)\\.sql|jar)|(produce|publish|consume)\\.camel\\.yaml";
+  private static final String READ_AT_START = ".+\\.((operation|metric)\\.sql|jar)";
 
-  /** An edited file. If {@code changesData} is true, the run must restart with empty tables. */
-  record Edit(Path file, boolean changesData) {}
+  private static final String COPIED_ROUTES = "(produce|publish|consume)\\.camel\\.yaml";
+
+  /** Edited files. If {@code changesData} is true, the run must restart with empty tables. */
+  record Edit(List<Path> files, boolean changesData) {
+
+    /** Returns the folders to restart. A copied route affects only the folder that it is in. */
+    List<Folder> affected(List<Folder> folders) {
+      return folders.stream()
+          .filter(
+              folder ->
+                  files.stream()
+                      .anyMatch(
+                          file ->
+                              !Folders.name(file).matches(COPIED_ROUTES)
+                                  || Folders.isSame(Folders.above(file), folder.dir())))
+          .toList();
+    }
+  }
 
   private final Changes changes;
   private final List<Path> roots;
@@ -46,7 +63,7 @@ final class Edits {
    * last start failed, any edit causes a restart, because it may have fixed the mistake.
    */
   Edit next(boolean isRunning) {
-    Edit edit = null;
+    List<Path> files = new ArrayList<>();
     List<Change> polled = changes.poll();
     if (!polled.isEmpty()) {
       trackTableFiles();
@@ -57,12 +74,12 @@ final class Edits {
       if (name.matches(DATA_FILES)
           || tables.contains(file)
           || name.equals("handle.camel.yaml") && !change.isEdit()) {
-        return new Edit(file, true);
+        return new Edit(List.of(file), true);
       }
-      if (!isRunning || name.matches(READ_AT_START)) {
-        edit = new Edit(file, false);
+      if (!isRunning || name.matches(READ_AT_START) || name.matches(COPIED_ROUTES)) {
+        files.add(file);
       }
     }
-    return edit;
+    return files.isEmpty() ? null : new Edit(files, false);
   }
 }

@@ -34,6 +34,7 @@ public final class ProjectRun implements AutoCloseable {
   public static final int PORT = 28432;
 
   private static final Duration ONCE_TIMEOUT = Duration.ofMinutes(5);
+  private static final int POLLS_PER_SECOND = 5;
 
   /** Hooks with which a caller chooses a local run's database, adds data and prints advice. */
   public interface Guide {
@@ -57,6 +58,7 @@ public final class ProjectRun implements AutoCloseable {
   private final Guide guide;
   private final PrintWriter out;
   private final RunRecord runRecord = RunRecord.create(RunRecord.folder());
+  private final Map<Folder, List<String>> routes = new LinkedHashMap<>();
   private int port;
   private List<Folder> folders;
   private Backends backends;
@@ -107,8 +109,10 @@ public final class ProjectRun implements AutoCloseable {
       if (update() && once) {
         return effectIsCorrect && !progress.hasProblems() ? 0 : 1;
       }
-      TimeUnit.SECONDS.sleep(1);
-      restartIfEdited(edits);
+      for (int poll = 0; poll < POLLS_PER_SECOND; poll++) {
+        TimeUnit.MILLISECONDS.sleep(1_000 / POLLS_PER_SECOND);
+        restartIfEdited(edits);
+      }
     }
     out.printf("Events are still in flight after %d minutes.%n", ONCE_TIMEOUT.toMinutes());
     return 1;
@@ -139,8 +143,8 @@ public final class ProjectRun implements AutoCloseable {
       boolean isFresh = edit.changesData() || backends == null;
       out.printf(
           "%n%s has changed. Starting again%s ...%n",
-          edit.file(), isFresh ? ", with empty tables" : "");
-      if (!start(isFresh)) {
+          edit.files().get(0), isFresh ? ", with empty tables" : "");
+      if (!(isFresh || progress == null ? start(isFresh) : restart(edit.affected(folders)))) {
         out.println("Waiting for your fix.");
       }
     }
@@ -156,15 +160,33 @@ public final class ProjectRun implements AutoCloseable {
       if (hasOnlyStandIns) {
         printVariables();
       } else {
-        startTwinboxes();
+        twinboxes = new Twinboxes(folders.stream().filter(Folder::isConsumer).count());
+        routes.clear();
+        startTwinboxes(folders);
       }
       return true;
     } catch (RuntimeException e) {
-      boolean explains = e instanceof StartupException || e instanceof IllegalArgumentException;
-      out.println(explains ? e.getMessage() : Causes.describe(e));
-      stop(isFresh);
+      abort(e, isFresh);
       return false;
     }
+  }
+
+  /** Restarts some folders while the others keep running. A failure stops all of them. */
+  private boolean restart(List<Folder> edited) {
+    twinboxes.unload(edited);
+    try {
+      startTwinboxes(edited);
+      return true;
+    } catch (RuntimeException e) {
+      abort(e, false);
+      return false;
+    }
+  }
+
+  private void abort(RuntimeException e, boolean withBackends) {
+    boolean explains = e instanceof StartupException || e instanceof IllegalArgumentException;
+    out.println(explains ? e.getMessage() : Causes.describe(e));
+    stop(withBackends);
   }
 
   private void startBackends() {
@@ -216,12 +238,10 @@ public final class ProjectRun implements AutoCloseable {
     out.flush();
   }
 
-  private void startTwinboxes() {
-    twinboxes = new Twinboxes(folders.stream().filter(Folder::isConsumer).count());
+  private void startTwinboxes(List<Folder> stopped) {
     LocalTwinboxes local = new LocalTwinboxes(backends, arguments, out);
-    Map<Folder, List<String>> routes = new LinkedHashMap<>();
-    folders.forEach(folder -> routes.put(folder, local.load(folder, folders, twinboxes)));
-    for (Folder folder : folders) {
+    stopped.forEach(folder -> routes.put(folder, local.load(folder, folders, twinboxes)));
+    for (Folder folder : stopped) {
       twinboxes.awaitLoaded(folder);
       out.printf("%s: %s%n", folder.dir(), String.join(", ", routes.get(folder)));
     }

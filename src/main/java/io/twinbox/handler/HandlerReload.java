@@ -159,7 +159,12 @@ class HandlerReload implements CamelContextConfiguration, AutoCloseable {
   /** Returns the content of all files that the routes may use. */
   private String read() {
     StringBuilder all = new StringBuilder();
-    for (Path file : Folders.list(topicDir, "[!.]*")) {
+    List<Path> files = new ArrayList<>(Folders.list(topicDir, "[!.]*"));
+    // An edit of these copies takes effect only with a restart.
+    EditableRoute.copiedInto(topicDir).stream()
+        .filter(route -> route != EditableRoute.APPLY)
+        .forEach(route -> files.remove(route.fileIn(topicDir)));
+    for (Path file : files) {
       if (Files.isRegularFile(file) && !Folders.name(file).matches(".*(\\.test\\.yaml|\\.md|~)")) {
         // Whatever its encoding: the check reports it.
         all.append(file).append(TopicFile.beginning(file));

@@ -9,6 +9,7 @@ import io.twinbox.config.SettingNames;
 import io.twinbox.consume.HeapShare;
 import io.twinbox.database.Pause;
 import io.twinbox.operate.FolderNaming;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,9 +20,11 @@ import java.util.function.Function;
 import org.apache.camel.CamelContext;
 import org.apache.camel.spring.boot.CamelContextConfiguration;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplication.AbandonedRunException;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -54,10 +57,11 @@ public final class Twinboxes implements AutoCloseable {
       CompletableFuture<ConfigurableApplicationContext> context) {}
 
   /** Completes with true when the routes may start, or with false if startup is aborted. */
-  private final CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
+  private volatile CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
 
   private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
   private final HeapShare heap;
+  private List<MultiCollector> furtherMetrics = List.of();
   private volatile Map<Folder, ConfigurableApplicationContext> running = Map.of();
 
   public Twinboxes(long consumers) {
@@ -78,7 +82,12 @@ public final class Twinboxes implements AutoCloseable {
       ConfigurableEnvironment environment,
       Map<String, String> overrides,
       Map<String, HealthIndicator> health) {
-    boolean isFirst = loaded.isEmpty();
+    List<Stages> earlier =
+        loaded.keySet().stream()
+            .takeWhile(other -> !other.equals(folder))
+            .map(loaded::get)
+            .toList();
+    boolean isFirst = earlier.isEmpty();
     Map<String, String> settings = new HashMap<>(overrides);
     settings.put("twinbox.topic-dir", folder.dir().toString());
     settings.putIfAbsent(FOLDER, folder.dir().toString());
@@ -87,24 +96,34 @@ public final class Twinboxes implements AutoCloseable {
     String[] options =
         settings.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
 
-    List<Stages> earlier = List.copyOf(loaded.values());
+    // The first folder migrates the database while it creates its beans.
+    CompletableFuture<?> isMigrated = ofFirst(1, earlier, Stages::hasBeans);
+    CompletableFuture<?> hasRoom =
+        ofFirst(earlier.size() + 1 - AT_ONCE, earlier, Stages::hasRoutes);
+    CompletableFuture<?> isNext = ofFirst(earlier.size(), earlier, Stages::hasRoutes);
     CompletableFuture<Void> hasSettings = new CompletableFuture<>();
     CompletableFuture<Void> hasBeans = new CompletableFuture<>();
     CompletableFuture<Void> built = new CompletableFuture<>();
     SpringApplication application = new SpringApplication();
     application.setEnvironment(environment);
+    if (loaded.containsKey(folder)) {
+      // Setting up the log again would reset the levels of the folders that are still running.
+      application.setListeners(
+          application.getListeners().stream()
+              .filter(listener -> !(listener instanceof LoggingApplicationListener))
+              .toList());
+    }
     application.addInitializers(
         (GenericApplicationContext context) -> {
           hasSettings.complete(null);
-          // The first folder migrates the database while it creates its beans.
-          awaitTurn(earlier, 1, Stages::hasBeans);
-          awaitTurn(earlier, earlier.size() + 1 - AT_ONCE, Stages::hasRoutes);
+          awaitTurn(isMigrated);
+          awaitTurn(hasRoom);
           context.registerBean(
               SmartInitializingSingleton.class,
               () ->
                   () -> {
                     hasBeans.complete(null);
-                    awaitTurn(earlier, earlier.size(), Stages::hasRoutes);
+                    awaitTurn(isNext);
                   });
           context.registerBean(HeapShare.class, () -> heap);
           context.registerBean(Gate.class, () -> new Gate(built, mayWork));
@@ -120,14 +139,15 @@ public final class Twinboxes implements AutoCloseable {
     anyOf(hasSettings, context).exceptionally(reportedLater -> null).join();
   }
 
-  /** Waits for a stage of the first folders. If one fails, this start ends without a message. */
-  private void awaitTurn(
-      List<Stages> folders, int count, Function<Stages, CompletableFuture<?>> stage) {
-    boolean hasFailed =
-        folders.stream()
-            .limit(Math.max(0, count))
-            .anyMatch(other -> stage.apply(other).handle((done, e) -> e != null).join());
-    if (hasFailed || mayWork.isDone()) {
+  private static CompletableFuture<?> ofFirst(
+      int count, List<Stages> folders, Function<Stages, CompletableFuture<?>> stage) {
+    return CompletableFuture.allOf(
+        folders.stream().limit(Math.max(0, count)).map(stage).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Ends this folder's start without a message, if that of an earlier folder has failed. */
+  private void awaitTurn(CompletableFuture<?> earlier) {
+    if (earlier.handle((done, failure) -> failure != null).join() || mayWork.isDone()) {
       throw new AbandonedRunException();
     }
   }
@@ -177,9 +197,9 @@ public final class Twinboxes implements AutoCloseable {
         started.values().stream()
             .flatMap(context -> context.getBeanProvider(PrometheusRegistry.class).stream())
             .toList();
-    metrics.stream()
-        .skip(1)
-        .forEach(further -> metrics.get(0).register((MultiCollector) further::scrape));
+    furtherMetrics.forEach(earlier -> metrics.get(0).unregister(earlier));
+    furtherMetrics = metrics.stream().skip(1).<MultiCollector>map(it -> it::scrape).toList();
+    furtherMetrics.forEach(further -> metrics.get(0).register(further));
     running = started;
   }
 
@@ -218,28 +238,41 @@ public final class Twinboxes implements AutoCloseable {
         .orElse(null);
   }
 
-  /** Closes all Spring contexts in parallel, as a platform may allow only seconds to shut down. */
+  /** Stops some folders, so that they can be loaded and started again while the others run. */
+  public void unload(Collection<Folder> folders) {
+    stop(folders);
+    mayWork = new CompletableFuture<>();
+    // Closing a context has disconnected java.util.logging from the log.
+    SLF4JBridgeHandler.uninstall();
+    SLF4JBridgeHandler.install();
+  }
+
   @Override
   public void close() {
+    stop(loaded.keySet());
+  }
+
+  /** Closes Spring contexts in parallel, as a platform may allow only seconds to shut down. */
+  private void stop(Collection<Folder> folders) {
     // Refuse new work first: Camel stops routes one by one, and the rest would keep making calls.
-    running
+    Maps.filterKeys(running, folders::contains)
         .values()
         .forEach(context -> context.getBeanProvider(Pause.class).forEach(Pause::refuseFurtherWork));
     if (!running.isEmpty()) {
       LoggerFactory.getLogger("io.twinbox.serve")
           .info("Stopping. Only work that has begun is finished.");
     }
-    running = Map.of();
+    running = new LinkedHashMap<>(Maps.filterKeys(running, folder -> !folders.contains(folder)));
     mayWork.complete(false);
-    loaded.entrySet().stream()
+    folders.stream()
+        .filter(loaded::containsKey)
         .map(
             folder ->
-                folder
-                    .getValue()
+                loaded
+                    .get(folder)
                     .context()
                     .thenAcceptAsync(
-                        ConfigurableApplicationContext::close,
-                        FolderInLog.threadOf(folder.getKey()))
+                        ConfigurableApplicationContext::close, FolderInLog.threadOf(folder))
                     .exceptionally(neverStarted -> null))
         .toList()
         .forEach(CompletableFuture::join);

@@ -42,7 +42,7 @@ class EditsTest {
 
     assertThat(edits.next(isRunning)).as("while it may still be written").isNull();
     assertThat(edits.next(isRunning))
-        .isEqualTo(changesData == null ? null : new Edit(file, changesData));
+        .isEqualTo(changesData == null ? null : new Edit(List.of(file), changesData));
     assertThat(edits.next(isRunning)).isNull();
   }
 }
