@@ -14,6 +14,36 @@
     </java>
   </presetdef>
 
+  <macrodef name="load-classes">
+    <attribute name="name"/>
+    <attribute name="command"/>
+    <sequential>
+      <twinbox output="${build}/loaded-by-@{name}.log">
+        <jvmarg value="-XX:DumpLoadedClassList=${build}/loaded-by-@{name}.txt"/>
+        <arg line="@{command}"/>
+      </twinbox>
+    </sequential>
+  </macrodef>
+
+  <macrodef name="list-classes">
+    <attribute name="file"/>
+    <attribute name="of"/>
+    <sequential>
+      <concat destfile="${home}/libexec/@{file}">
+        <fileset dir="${build}" includes="@{of}"/>
+        <filterchain>
+          <!-- Only what every version of Java can read -->
+          <tokenfilter>
+            <containsregex pattern="^([^@@# ]+|@@lambda-proxy .*)( id: \d+)?$" replace="\1"/>
+          </tokenfilter>
+          <!-- Java 17 crashes if a line is repeated -->
+          <sortfilter reverse="true"/>
+          <uniqfilter/>
+        </filterchain>
+      </concat>
+    </sequential>
+  </macrodef>
+
   <target name="archive">
     <delete dir="${home}"/>
     <copy file="src/dev/bin/twinbox" todir="${home}/bin"/>
@@ -30,20 +60,12 @@
       <arg value="completion"/>
     </twinbox>
 
-    <!-- Lists the classes that bin/twinbox archives. If these tests cannot run here, the list is only shorter. -->
-    <twinbox output="${build}/loaded-classes.log">
-      <jvmarg value="-XX:DumpLoadedClassList=${build}/loaded-classes.txt"/>
-      <arg line="test examples/shop/topics/orders/billing topics/invoices"/>
-    </twinbox>
-    <!-- Only what every version of Java can read -->
-    <concat destfile="${home}/libexec/classes.txt">
-      <fileset file="${build}/loaded-classes.txt"/>
-      <filterchain>
-        <tokenfilter>
-          <containsregex pattern="^([^@# ]+|@lambda-proxy .*)( id: \d+)?$" replace="\1"/>
-        </tokenfilter>
-      </filterchain>
-    </concat>
+    <!-- Lists the classes that bin/twinbox archives. If these commands cannot run here, the lists are only shorter. -->
+    <load-classes name="test" command="test examples/shop/topics/orders/billing topics/invoices"/>
+    <load-classes name="check" command="check examples/shop/topics/orders/billing topics/invoices"/>
+    <list-classes file="classes.txt" of="loaded-by-test.txt,loaded-by-check.txt"/>
+    <load-classes name="run" command="run --once --server.port=0 examples/billing/topics/invoices"/>
+    <list-classes file="classes-of-run.txt" of="loaded-by-run.txt"/>
 
     <tar destfile="${build}/twinbox-${version}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${home}" prefix="twinbox-${version}" includes="bin/twinbox" filemode="755"/>
