@@ -28,14 +28,17 @@ public final class WaitsBenchmark {
 
   private final Path work = Files.createTempDirectory("waits");
   private final Path project = Files.createDirectory(work.resolve("project"));
+  private final List<Path> archives;
   private int edits;
 
-  private WaitsBenchmark() throws IOException {}
+  private WaitsBenchmark(List<Path> archives) throws IOException {
+    this.archives = archives;
+  }
 
   public static void main(String[] arguments) throws Exception {
-    WaitsBenchmark benchmark = new WaitsBenchmark();
     List<Path> archives = Stream.of(arguments).limit(2).map(Path::of).toList();
-    benchmark.writeProject(archives, arguments.length > 4 ? Integer.parseInt(arguments[4]) : 4);
+    WaitsBenchmark benchmark = new WaitsBenchmark(archives);
+    benchmark.writeProject(arguments.length > 4 ? Integer.parseInt(arguments[4]) : 4);
     int rounds = Integer.parseInt(arguments[3]);
     for (String scenario : arguments[2].split(",")) {
       if (scenario.equals("memory")) {
@@ -54,7 +57,7 @@ public final class WaitsBenchmark {
   }
 
   /** Writes topics with a query and three consumers each, and a call and two copied routes. */
-  private void writeProject(List<Path> archives, int folders) throws Exception {
+  private void writeProject(int folders) throws Exception {
     for (String command :
         List.of(
             "init --query",
@@ -96,7 +99,9 @@ public final class WaitsBenchmark {
       return start.elapsed();
     }
     boolean isServe = scenario.equals("serve");
-    try (Twinbox run = new Twinbox(archive, isServe ? "run --only-stand-ins" : "run", Map.of())) {
+    // Only the new archive may be able to start the stand-ins alone.
+    String command = isServe ? "run --only-stand-ins" : "run";
+    try (Twinbox run = new Twinbox(isServe ? archives.get(1) : archive, command, Map.of())) {
       run.await(isServe ? "Log in to" : READY);
       if (isServe) {
         Map<String, String> variables = new HashMap<>(Map.of("SERVER_PORT", "0"));
