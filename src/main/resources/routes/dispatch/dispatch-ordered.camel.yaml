@@ -7,6 +7,7 @@
       uri: scheduler
       parameters:
         name: dispatch-ordered
+        initialDelay: 100
         delay: 1
         greedy: true
         poolSize: 2

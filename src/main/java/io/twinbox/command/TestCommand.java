@@ -112,12 +112,6 @@ final class TestCommand implements Callable<Integer> {
       return roots.stream().allMatch(Files::isDirectory) ? 1 : Commands.WRONG_USAGE;
     }
     DataSource server = database || local == null ? new Databases(environment).primary() : null;
-    if (server == null && devServer.url() == null) {
-      Folders.in(roots).stream()
-          .filter(Folders::hasHandler)
-          .findFirst()
-          .ifPresent(local::expectDatabase);
-    }
     Changes changes = new Changes(roots);
     while (true) {
       int exitCode = run(Folders.in(roots), server);

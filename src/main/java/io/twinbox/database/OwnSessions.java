@@ -125,6 +125,12 @@ public final class OwnSessions extends DriverManagerDataSource {
     }
   }
 
+  /** Hikari waits this many seconds for its threads when it closes, and warns if that is 0. */
+  @Override
+  public int getLoginTimeout() {
+    return 1;
+  }
+
   @Override
   public void setLoginTimeout(int seconds) {
     DriverManager.setLoginTimeout(seconds);

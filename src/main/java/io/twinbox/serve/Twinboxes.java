@@ -2,7 +2,9 @@ package io.twinbox.serve;
 
 import static java.util.concurrent.CompletableFuture.anyOf;
 
+import ch.qos.logback.classic.LoggerContext;
 import com.google.common.collect.Maps;
+import io.micrometer.core.instrument.binder.logging.LogbackMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.twinbox.config.SettingNames;
@@ -276,5 +278,11 @@ public final class Twinboxes implements AutoCloseable {
                     .exceptionally(neverStarted -> null))
         .toList()
         .forEach(CompletableFuture::join);
+    // Micrometer never removes these listeners, which would keep a closed folder's metrics alive.
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
+      log.getCopyOfListenerList().stream()
+          .filter(listener -> listener.getClass().getEnclosingClass() == LogbackMetrics.class)
+          .forEach(log::removeListener);
+    }
   }
 }

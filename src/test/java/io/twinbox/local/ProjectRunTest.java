@@ -1,5 +1,6 @@
 package io.twinbox.local;
 
+import ch.qos.logback.classic.LoggerContext;
 import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,6 +65,8 @@ class ProjectRunTest {
       Edits edits = new Edits(List.of(topic));
       assertThat(run.start(true)).as("%s", out).isTrue();
       long contexts = liveCamelContexts();
+      LoggerContext log = (LoggerContext) LoggerFactory.getILoggerFactory();
+      int listeners = log.getCopyOfListenerList().size();
 
       save("publish.camel.yaml", EditableRoute.PUBLISH.newCopy());
       save("mail/consume.camel.yaml", EditableRoute.CONSUME.newCopy());
@@ -75,6 +78,7 @@ class ProjectRunTest {
       assertThat(LoggerFactory.getLogger("only.in.audit").isTraceEnabled()).isTrue();
       assertEventReachesBothConsumers(run);
       eventually().until(() -> liveCamelContexts() <= contexts);
+      assertThat(log.getCopyOfListenerList()).hasSizeLessThanOrEqualTo(listeners);
     }
   }
 
