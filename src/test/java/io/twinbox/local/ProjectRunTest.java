@@ -1,9 +1,9 @@
 package io.twinbox.local;
 
-import ch.qos.logback.classic.LoggerContext;
 import static io.twinbox.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.twinbox.handler.EditableRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
