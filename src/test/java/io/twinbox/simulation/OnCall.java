@@ -121,7 +121,12 @@ final class OnCall {
       if (command.contains("retire") && result.exitCode() == 0) {
         part.isRetired = true;
       } else if (result.exitCode() != 0) {
-        assertThat(result.err()).contains("still open");
+        assertThat(result.err()).contains("still open", "overview says how");
+        trouble().stream()
+            .filter(it -> it.get("name").asText().matches(part.name + "(/.+)?"))
+            .map(it -> it.get("advice").asText())
+            .filter(it -> it.contains("reconcile-accept"))
+            .forEach(it -> giveUp(part, it));
       }
     }
   }
