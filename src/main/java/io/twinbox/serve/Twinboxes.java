@@ -61,6 +61,9 @@ public final class Twinboxes implements AutoCloseable {
   /** Completes with true when the routes may start, or with false if startup is aborted. */
   private volatile CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
 
+  /** A failing folder resets the log, so the next one to set it up could swallow the error. */
+  private volatile CompletableFuture<Void> allHaveSettings = new CompletableFuture<>();
+
   private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
   private final HeapShare heap;
   private List<MultiCollector> furtherMetrics = List.of();
@@ -118,6 +121,7 @@ public final class Twinboxes implements AutoCloseable {
     application.addInitializers(
         (GenericApplicationContext context) -> {
           hasSettings.complete(null);
+          awaitTurn(allHaveSettings);
           awaitTurn(isMigrated);
           awaitTurn(hasRoom);
           context.registerBean(
@@ -138,7 +142,7 @@ public final class Twinboxes implements AutoCloseable {
     CompletableFuture<ConfigurableApplicationContext> context =
         CompletableFuture.supplyAsync(() -> application.run(options), FolderInLog.threadOf(folder));
     loaded.put(folder, new Stages(anyOf(hasBeans, context), anyOf(built, context), context));
-    anyOf(hasSettings, context).exceptionally(reportedLater -> null).join();
+    await(folder, anyOf(hasSettings, context));
   }
 
   private static CompletableFuture<?> ofFirst(
@@ -156,6 +160,7 @@ public final class Twinboxes implements AutoCloseable {
 
   /** Waits until a folder's routes are built, or throws. Call it in the order of {@link #load}. */
   public void awaitLoaded(Folder folder) {
+    allHaveSettings.complete(null);
     if (loaded.containsKey(folder)) {
       await(folder, loaded.get(folder).hasRoutes());
     }
@@ -244,6 +249,7 @@ public final class Twinboxes implements AutoCloseable {
   public void unload(Collection<Folder> folders) {
     stop(folders);
     mayWork = new CompletableFuture<>();
+    allHaveSettings = new CompletableFuture<>();
     // Closing a context has disconnected java.util.logging from the log.
     SLF4JBridgeHandler.uninstall();
     SLF4JBridgeHandler.install();
@@ -266,6 +272,7 @@ public final class Twinboxes implements AutoCloseable {
     }
     running = new LinkedHashMap<>(Maps.filterKeys(running, folder -> !folders.contains(folder)));
     mayWork.complete(false);
+    allHaveSettings.complete(null);
     folders.stream()
         .filter(loaded::containsKey)
         .map(
