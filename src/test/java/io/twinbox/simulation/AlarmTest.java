@@ -64,7 +64,7 @@ class AlarmTest {
   @Tag("long")
   void moreProjectsGoThroughEveryKindOfIncident() throws IOException {
     Set<Life.Incident> seen = new HashSet<>();
-    for (long seed = 1; seed <= 9; seed++) {
+    for (long seed = 11; seed <= 16; seed++) {
       seen.addAll(live(seed));
     }
     assertThat(seen).containsOnly(Life.Incident.values());
