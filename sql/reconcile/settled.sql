@@ -61,7 +61,8 @@ recent AS (
   WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0) AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since
 ),
 -- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that the query's nightly
--- `reconcile` has found. Unless that has only just looked, more may have been loaded since, so trust only what was read or is three days old.
+-- `reconcile` has found. If that result is over two hours old, more rows may have been loaded since. Then stop at the newest row that was
+-- read, or three days ago if that is later.
 -- For the folder's own query, findings.sql knows the unread rows exactly.
 unread AS (
   SELECT min(least(unread_since, CASE WHEN (checked_at > now() - interval '2 hours' OR :has_chosen_until) IS NOT TRUE THEN trusted END))

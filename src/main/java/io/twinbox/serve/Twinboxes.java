@@ -49,7 +49,7 @@ public final class Twinboxes implements AutoCloseable {
 
   private static final String FOLDER = "management.metrics.tags.folder";
 
-  /** More gain nothing, because a third of a folder's work cannot overlap with another's. */
+  /** A higher number gains nothing, because a third of each folder's start must run alone. */
   private static final int AT_ONCE = Math.min(3, Runtime.getRuntime().availableProcessors());
 
   /** The stages of a folder's start. They fail if the start does. */
@@ -61,7 +61,7 @@ public final class Twinboxes implements AutoCloseable {
   /** Completes with true when the routes may start, or with false if startup is aborted. */
   private volatile CompletableFuture<Boolean> mayWork = new CompletableFuture<>();
 
-  /** A failing folder resets the log, so the next one to set it up could swallow the error. */
+  /** Folders wait for this, because setting up one folder's log can hide another's error. */
   private volatile CompletableFuture<Void> allHaveSettings = new CompletableFuture<>();
 
   private final Map<Folder, Stages> loaded = new LinkedHashMap<>();
@@ -151,7 +151,7 @@ public final class Twinboxes implements AutoCloseable {
         folders.stream().limit(Math.max(0, count)).map(stage).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Ends this folder's start without a message, if that of an earlier folder has failed. */
+  /** Ends this folder's start without a message if an earlier folder has failed to start. */
   private void awaitTurn(CompletableFuture<?> earlier) {
     if (earlier.handle((done, failure) -> failure != null).join() || mayWork.isDone()) {
       throw new AbandonedRunException();
