@@ -82,7 +82,7 @@ public final class TracedSteps extends ManagedBacklogTracer {
     String text = Objects.toString(value, "");
     PropertiesComponent settings = (PropertiesComponent) getContext().getPropertiesComponent();
     if (settings.getPropertiesParser() instanceof Secrets secrets) {
-      text = secrets.hide(text);
+      text = secrets.values.hide(text);
     }
     text = text.replaceAll(SECRET_FIELD, "$1(hidden)");
     return XmlEscapers.xmlAttributeEscaper().escape(Ascii.truncate(text, 5000, "..."));

@@ -1,10 +1,8 @@
 package io.twinbox.config;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
 import io.twinbox.errors.StartupException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,9 +27,6 @@ import org.springframework.util.PropertyPlaceholderHelper;
  */
 public final class Secrets extends DefaultPropertiesParser {
 
-  /** A setting's value that comes from outside the properties files, and so may be a secret. */
-  public record Value(String setting, String text, boolean isSecret, boolean isHidden) {}
-
   /**
    * The prefix of a reference to a password. The URI of an HTTP step contains
    * "twinbox-setting-NAME" in place of the password, and the HTTP client later looks up the setting
@@ -54,8 +49,7 @@ public final class Secrets extends DefaultPropertiesParser {
   private static final Pattern OWN_NAME =
       Pattern.compile("twinbox\\..*|(topic|subscription)\\.name");
 
-  private static final Pattern REFERENCE =
-      Pattern.compile("[${]\\{(?:\\??([\\w.-]{2,})(?=[:($].*}|}))?");
+  static final Pattern REFERENCE = Pattern.compile("[${]\\{(?:\\??([\\w.-]{2,})(?=[:($].*}|}))?");
   private static final Pattern USUAL_NAME =
       Pattern.compile("env|sys|[a-z-]{2,}\\.[\\w.-]+|[A-Z][A-Z\\d_]{2,}");
 
@@ -67,11 +61,8 @@ public final class Secrets extends DefaultPropertiesParser {
   private static final char CLOSE = 0xFDD1;
   private static final char BACKSLASH = 0xFDD2;
 
-  /** Shorter secrets are not redacted from errors, because they would match ordinary words. */
-  private static final int MIN_HIDDEN_LENGTH = 6;
-
+  public final SecretValues values = new SecretValues();
   private final ConfigurableEnvironment settings;
-  private final Map<String, Value> values = new ConcurrentHashMap<>();
   private final Set<String> unchanged = ConcurrentHashMap.newKeySet();
 
   private Secrets(PropertiesComponent properties, Environment settings) {
@@ -128,39 +119,6 @@ public final class Secrets extends DefaultPropertiesParser {
     USE.matcher(expression).results().forEach(use -> unchanged.add(use.group(2)));
   }
 
-  public List<Value> in(String text) {
-    return values.values().stream()
-        .filter(value -> !value.text.isEmpty() && text.contains(value.text))
-        .toList();
-  }
-
-  /** Returns the values of the secret settings that routes have read so far. */
-  public List<String> secretTexts() {
-    return values.values().stream().filter(Value::isHidden).map(Value::text).toList();
-  }
-
-  /** Returns whether a text contains a secret, even a short or a URL-encoded one. */
-  public boolean areIn(String text) {
-    return !hide(text).equals(text)
-        || in(text).stream().anyMatch(value -> value.isHidden && value.text.length() > 3);
-  }
-
-  /** Replaces each secret in an error's text with the name of its setting. */
-  public String hide(String error) {
-    String hidden = error;
-    for (Value value : values.values()) {
-      List<String> words = Splitter.onPattern("\\W+").omitEmptyStrings().splitToList(value.text);
-      if (String.join("", words).length() >= MIN_HIDDEN_LENGTH
-          && (value.isHidden || REFERENCE.matcher(value.text).find())) {
-        // Also match the secret if the error has URL-encoded or dropped its punctuation.
-        String forms =
-            Pattern.quote(value.text) + "|" + String.join("(?:%(?:25)?\\p{XDigit}{2}|\\W)*", words);
-        hidden = hidden.replaceAll(forms, Matcher.quoteReplacement("{{" + value.setting + "}}"));
-      }
-    }
-    return hidden;
-  }
-
   @Override
   public String parseUri(
       String text, PropertiesLookup lookup, boolean defaults, boolean optionals, boolean nested) {
@@ -178,7 +136,8 @@ public final class Secrets extends DefaultPropertiesParser {
       // Camel's error quotes partly resolved text, with secrets, so quote the original instead.
       String problem = String.valueOf(e.getMessage());
       throw new IllegalArgumentException(
-          hide(problem.replaceFirst("(?s)(?<=text: |input: ).*", Matcher.quoteReplacement(text))));
+          values.hide(
+              problem.replaceFirst("(?s)(?<=text: |input: ).*", Matcher.quoteReplacement(text))));
     }
   }
 
@@ -216,9 +175,7 @@ public final class Secrets extends DefaultPropertiesParser {
 
   private String mask(String setting, String name, String value) {
     String text = unchanged.contains(setting) ? value : withoutLineBreak(value);
-    String names = setting + " " + name;
-    boolean isSecret = SecretNames.isSecretSetting(names);
-    values.put(names, new Value(setting, text, isSecret, isSecret || SecretNames.isHidden(names)));
+    values.add(setting, name, text);
     return refersToSettings(text)
         ? text
         : text.replace('{', OPEN).replace('}', CLOSE).replace('\\', BACKSLASH);

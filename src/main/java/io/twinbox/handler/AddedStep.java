@@ -25,7 +25,7 @@ record AddedStep(String route, List<String> names) implements WatchedStep.Watche
     private final String type;
 
     Described(Exception failure, Secrets secrets) {
-      super(secrets.hide(Causes.describe(failure)));
+      super(secrets.values.hide(Causes.describe(failure)));
       type = Throwables.getRootCause(failure).getClass().getName();
       setStackTrace(Throwables.getRootCause(failure).getStackTrace());
     }

@@ -1,6 +1,7 @@
 package io.twinbox.handler;
 
 import com.google.common.base.Throwables;
+import io.twinbox.config.SecretValues;
 import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.Finding;
@@ -53,7 +54,7 @@ public final class CamelErrors {
 
   /** Camel quotes a step with the values of its settings. */
   static List<Finding> withoutSecrets(CamelContext camel, List<Finding> mistakes) {
-    Secrets secrets = Secrets.of(camel);
+    SecretValues secrets = Secrets.of(camel).values;
     return mistakes.stream()
         .map(it -> new Finding(it.file(), it.line(), secrets.hide(it.problem()), it.remedy()))
         .toList();

@@ -115,7 +115,7 @@ final class GuardedStep extends DelegateAsyncProcessor {
       return;
     }
     String problem = Causes.describe(exchange.getException());
-    String hidden = Secrets.of(exchange.getContext()).hide(problem);
+    String hidden = Secrets.of(exchange.getContext()).values.hide(problem);
     if (!hidden.equals(problem)) {
       exchange.setException(
           failure instanceof ValidationException

@@ -1,7 +1,7 @@
 package io.twinbox.handler;
 
+import io.twinbox.config.SecretValues.Value;
 import io.twinbox.config.Secrets;
-import io.twinbox.config.Secrets.Value;
 import io.twinbox.errors.Finding;
 import io.twinbox.errors.StartupException;
 import io.twinbox.handler.camel.Steps;
@@ -93,7 +93,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
                 use -> {
                   String password = resolve(use.group(3));
                   boolean isOpaque =
-                      Secrets.of(camel).in(password).stream()
+                      Secrets.of(camel).values.in(password).stream()
                               .anyMatch(value -> value.text().equals(password))
                           && (use.group(2) != null || !Place.OPTION.isEncoded(password));
                   return isOpaque ? "$1" + Secrets.STAND_IN + "$3" : "$0";
@@ -142,7 +142,7 @@ record SecretUses(CamelContext camel, ProcessorDefinition<?> step) {
       List<Place> places = new ArrayList<>(inRequest);
       places.addAll(use.group().startsWith("{{") ? inStep : List.of());
       String resolved = resolve(use.group(1));
-      for (Value value : Secrets.of(camel).in(resolved)) {
+      for (Value value : Secrets.of(camel).values.in(resolved)) {
         String before =
             text.substring(0, use.start()) + resolved.substring(0, resolved.indexOf(value.text()));
         if (places.stream().anyMatch(place -> place.changes(before, value))) {

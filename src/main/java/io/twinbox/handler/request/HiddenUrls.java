@@ -50,6 +50,6 @@ final class HiddenUrls extends DefaultManagementObjectStrategy {
   }
 
   private static boolean isHidden(CamelContext camel, String uri) {
-    return uri.startsWith("http") || Secrets.of(camel).areIn(uri);
+    return uri.startsWith("http") || Secrets.of(camel).values.areIn(uri);
   }
 }

@@ -2,7 +2,7 @@ package io.twinbox.handler.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.twinbox.config.Secrets;
+import io.twinbox.config.SecretValues;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
@@ -86,7 +86,7 @@ public final class ObservedRequest {
   }
 
   /** Returns the error response as it may be stored, or "" if there was none. */
-  String refusal(Secrets settings) {
+  String refusal(SecretValues settings) {
     if (errorResponse == null) {
       return "";
     }
@@ -109,7 +109,7 @@ public final class ObservedRequest {
   }
 
   /** Hides this request's credentials in the error codes of its response. */
-  String hideIn(String codes, Secrets settings) {
+  String hideIn(String codes, SecretValues settings) {
     try {
       return sent == null
           ? codes

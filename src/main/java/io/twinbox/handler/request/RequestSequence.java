@@ -2,6 +2,7 @@ package io.twinbox.handler.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
+import io.twinbox.config.SecretValues;
 import io.twinbox.config.Secrets;
 import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
@@ -260,7 +261,7 @@ public final class RequestSequence {
     } catch (RuntimeException e) {
       failure = failLocally(e);
     }
-    Secrets secrets = Secrets.of(exchange.getContext());
+    SecretValues secrets = Secrets.of(exchange.getContext()).values;
     if (lastRequest != null) {
       refusal = failure == null ? "" : lastRequest.refusal(secrets);
     }
