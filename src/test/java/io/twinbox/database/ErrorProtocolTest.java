@@ -123,7 +123,7 @@ class ErrorProtocolTest {
           HttpFailure.java     | answered %d
           ObservedRequest.java | answered %d
           CallThrottle.java    | postponed, because %s
-          RequestSequence.java | (host %s)
+          CallReport.java      | (host %s)
           """)
   void failuresWithDifferentStatusesOrHostsFormDifferentGroups(String file, String phrase)
       throws IOException {

@@ -2,9 +2,6 @@ package io.twinbox.handler.request;
 
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.twinbox.config.SecretValues;
-import io.twinbox.config.Secrets;
-import io.twinbox.errors.Causes;
 import io.twinbox.errors.RetryException;
 import io.twinbox.errors.RetryException.Retry;
 import io.twinbox.handler.template.Texts;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePropertyKey;
-import org.apache.camel.component.direct.DirectConsumerNotAvailableException;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.net.Host;
@@ -72,6 +68,7 @@ public final class RequestSequence {
   private final Lookups.Database database;
   private final Lookups lookups;
   private final RequestGaps gaps = new RequestGaps();
+  private final CallReport report = new CallReport();
   private Object payload;
   private boolean mayHaveBeenMade;
   private boolean hasSucceeded;
@@ -85,15 +82,6 @@ public final class RequestSequence {
 
   private boolean outage;
   private RuntimeException localFailure;
-
-  /** The last HTTP error whose status code the route marks as non-retryable. */
-  private Exception finalRefusal;
-
-  /** The host to name in error messages, or null if the request did not use CamelHttpUri. */
-  private String chosenHost;
-
-  private ObservedRequest lastRequest;
-  private String refusal;
 
   private Throttle throttle = new Throttle() {};
 
@@ -246,7 +234,7 @@ public final class RequestSequence {
    * if no request was attempted. It may contain personal data, so it is never part of an error.
    */
   public String refusal() {
-    return refusal;
+    return report.refusal;
   }
 
   /** Ends the call, and throws a {@link CallException} if it has failed. */
@@ -261,28 +249,7 @@ public final class RequestSequence {
     } catch (RuntimeException e) {
       failure = failLocally(e);
     }
-    SecretValues secrets = Secrets.of(exchange.getContext()).values;
-    if (lastRequest != null) {
-      refusal = failure == null ? "" : lastRequest.refusal(secrets);
-    }
-    if (failure != null) {
-      String step = exchange.getProperty(Causes.FAILED_STEP, String.class);
-      boolean namesHost = chosenHost != null && (outage || HttpFailure.status(failure) > 0);
-      throw new CallException(
-          outage
-              // Camel throws this while it reloads a route, so the message is not at fault.
-              || Causes.any(failure, DirectConsumerNotAvailableException.class::isInstance),
-          mayHaveBeenMade,
-          (step == null ? "" : step + ": ")
-              + secrets.hide(
-                  HttpFailure.describe(
-                      failure,
-                      codes -> lastRequest == null ? codes : lastRequest.hideIn(codes, secrets)))
-              + (namesHost ? " (host %s)".formatted(chosenHost) : ""),
-          HttpFailure.status(failure),
-          HttpFailure.retryAfter(failure),
-          HttpFailure.isFinal(failure) || Causes.any(failure, cause -> cause.equals(finalRefusal)));
-    }
+    report.end(exchange, failure, outage, mayHaveBeenMade);
   }
 
   /** One HTTP request of a call. The outcomes of all requests decide the outcome of the call. */
@@ -336,7 +303,7 @@ public final class RequestSequence {
       String host =
           new Host(request.getAuthority().getHostName(), request.getAuthority().getPort())
               .toString();
-      chosenHost = message.headers.get(Exchange.HTTP_URI) == null ? null : host;
+      report.chosenHost = message.headers.get(Exchange.HTTP_URI) == null ? null : host;
       try {
         throttle.admit(host, !(atMostOnce && mayHaveBeenMade));
       } catch (RetryException e) {
@@ -364,7 +331,7 @@ public final class RequestSequence {
 
     void end() {
       ObservedRequest.CURRENT.remove();
-      lastRequest = localFailure == null ? observed : lastRequest;
+      report.lastRequest = localFailure == null ? observed : report.lastRequest;
       recordOutcome();
       if (observed.tooLarge() != null && !options.ignoresBody()) {
         withholdResponse();
@@ -395,7 +362,7 @@ public final class RequestSequence {
         fatal = failure;
         exchange.setException(failure);
       } else if (thrown != null && options.finalStatuses().contains(HttpFailure.status(thrown))) {
-        finalRefusal = thrown;
+        report.finalRefusal = thrown;
       }
       hasSent |= observed.mayChangeSomething();
       // This is null even for an HTTP error status, if the step is configured to accept it.
