@@ -48,9 +48,10 @@ final class EventVerdict {
   }
 
   /**
-   * Records the result. A run by hand can only end an alarm. A folder with totals gets results for
-   * its events only if its query has a schedule, or once there has been something to say about
-   * them.
+   * Stores whether the folder's events have faults, which raises or ends the alarm about them. A
+   * run by hand is stored only if it finds no new faults after earlier ones, so it cannot raise the
+   * alarm. For a folder with totals, a scheduled run is stored only if the query has a schedule, or
+   * if this run or an earlier one had something to report about the events.
    */
   void record(TotalsReconciler results, Instant until, boolean scheduled, boolean hasTotals) {
     boolean isUnprovable = Boolean.TRUE.equals(facts.get("is_unprovable"));

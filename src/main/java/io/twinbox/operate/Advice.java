@@ -13,7 +13,10 @@ public final class Advice {
 
   private Advice() {}
 
-  /** Replaces the columns whose names begin with advice_, if the row has them. */
+  /**
+   * Replaces a row's advice_* columns with one column, advice, which tells the operator what to do.
+   * It is null if the row is healthy.
+   */
   static void addTo(Map<String, Object> row, String topic) {
     if (!(row.get("advice_cause") instanceof String cause)) {
       return;

@@ -75,7 +75,11 @@ public final class DeployedVariables {
     }
   }
 
-  /** Finds the missing variables that would change the SQL files (a glob) or the given settings. */
+  /**
+   * Finds the variables that the deployment sets and this process lacks, if they would change the
+   * SQL files (a glob) or the settings {@code alsoRead}. Without them, a command would use another
+   * query or other settings than the deployment does.
+   */
   public static Missing missing(Environment settings, String files, String... alsoRead) {
     Missing missing = new Missing(new ArrayList<>(), new ArrayList<>());
     Path dir = TopicSettings.folder(settings);

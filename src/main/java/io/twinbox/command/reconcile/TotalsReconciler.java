@@ -132,7 +132,7 @@ public final class TotalsReconciler {
         switch (balance.result()) {
           case DIFFERENT -> Map.of("findings", List.of(since + " " + balance.comparison().hash));
           case NOTHING_COMPARED -> nothingCompared(settled.is("has_applied"));
-          // No row of the time range has been due yet.
+          // If no row of the time range has been due yet, excuse the run, so it raises no alarm.
           case NOT_FINAL -> Map.of("is_excused", isOnTime && !endsWhereSettled && !isHeldBack);
           default -> Map.of();
         });

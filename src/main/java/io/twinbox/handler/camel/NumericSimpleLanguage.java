@@ -157,7 +157,7 @@ public final class NumericSimpleLanguage extends SimpleLanguage {
         if (node instanceof SimpleFunctionStart) {
           depth++;
         } else if (node instanceof SimpleFunctionEnd && --depth == 0) {
-          // Leave a quote without a partner, which Camel reports.
+          // Keep the function's quotes if one is unclosed, so that Camel rejects the condition.
           nodes.removeAll(quotes.size() % 2 == 0 ? quotes : List.of());
           quotes.clear();
         } else if (depth > 0 && isQuote(node)) {

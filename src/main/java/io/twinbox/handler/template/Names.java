@@ -57,7 +57,10 @@ public final class Names {
                                     : "$0")));
   }
 
-  /** Replaces the signs that have a meaning in a name, so that no setting or file is found. */
+  /**
+   * Replaces the characters of a message's value that Camel would read as syntax, such as braces.
+   * The name then matches nothing, instead of a setting or a file that the route did not intend.
+   */
   static String asPart(String function, String value) {
     Pattern syntax = function.equals(FILE_PART) ? FILE_SYNTAX : SETTING_SYNTAX;
     return value == null ? null : syntax.matcher(value).replaceAll("\uFFFD");
