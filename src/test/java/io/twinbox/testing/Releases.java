@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** Builds released versions from the git history. */
 public final class Releases {
 
-  public static final String LAST_RELEASE = "5847cd9";
+  public static final String LAST_RELEASE = "cee96e9";
 
   private Releases() {}
 

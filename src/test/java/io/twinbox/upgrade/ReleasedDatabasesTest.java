@@ -92,7 +92,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "727d1fb, SELECT id FROM inbox_dead, 4",
     "09c7eec, SELECT id FROM inbox_dead, 5",
     "847d666, SELECT id FROM inbox_dead, 6",
-    "5847cd9, SELECT id FROM inbox_dead, 7"
+    "5847cd9, SELECT id FROM inbox_dead, 7",
+    "cee96e9, SELECT id FROM inbox_dead, 8"
   })
   void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
       String version, String deadLetters, int behindDead) throws Exception {
@@ -261,7 +262,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"09c7eec, dues", "847d666, royalties", "5847cd9, tolls"})
+  @CsvSource({"09c7eec, dues", "847d666, royalties", "5847cd9, tolls", "cee96e9, rents"})
   void anOperatorCanResolveCallsWithUnknownOutcomesFromBeforeAnUpgrade(String version, String topic)
       throws Exception {
     restore(version);

@@ -111,7 +111,16 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"0571087", "f522c4a", "55a1fdc", "727d1fb", "09c7eec", "847d666", LAST_RELEASE})
+      strings = {
+        "0571087",
+        "f522c4a",
+        "55a1fdc",
+        "727d1fb",
+        "09c7eec",
+        "847d666",
+        "5847cd9",
+        LAST_RELEASE
+      })
   @Tag("long")
   void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback(String version) throws Exception {
     rollOutAndBack(version, 300);
