@@ -8,6 +8,9 @@ on:
       commands:
         description: A JSON list of commands that replace the usual ones
         type: string
+      java:
+        description: A version of Java that replaces 17
+        type: string
 permissions:
   contents: read
 jobs:
@@ -28,7 +31,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: ${{ inputs.java || '17' }}
           cache: maven
       - uses: mamba-org/setup-micromamba@v3
       - name: Let Chromium use its sandbox
@@ -38,7 +41,7 @@ jobs:
       - if: ${{ failure() }}
         uses: actions/upload-artifact@v7
         with:
-          name: reports-${{ strategy.job-index }}
+          name: reports-java${{ inputs.java || '17' }}-${{ strategy.job-index }}
           path: |
             target/*-reports
             target/processes

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sends mails during overlapping faults, to a service that does not support idempotency keys. */
 @Tag("long")
+@Tag("simulation")
 class MailFaultsTest extends Faults {
 
   private static final int MAILS = 2_000;

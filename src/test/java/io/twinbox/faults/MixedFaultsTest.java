@@ -48,6 +48,7 @@ class MixedFaultsTest extends Faults {
   }
 
   @Tag("long")
+  @Tag("simulation")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void underRandomFaultsEventsAreAppliedOnceAndTheBacklogDrains(long seed) throws Exception {

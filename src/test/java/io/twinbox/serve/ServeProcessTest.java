@@ -121,6 +121,7 @@ class ServeProcessTest {
 
   @Test
   @Tag("long")
+  @Tag("upgrade")
   void theLastReleaseAndThisVersionFinishEachOthersOpenCalls() throws Exception {
     String jar = Releases.jar(Releases.LAST_RELEASE).toString();
     TwinboxProcess.Launch released =

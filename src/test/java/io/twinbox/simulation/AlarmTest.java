@@ -62,6 +62,7 @@ class AlarmTest {
 
   @Test
   @Tag("long")
+  @Tag("simulation")
   void moreProjectsGoThroughEveryKindOfIncident() throws IOException {
     Set<Life.Incident> seen = new HashSet<>();
     for (long seed = 11; seed <= 16; seed++) {

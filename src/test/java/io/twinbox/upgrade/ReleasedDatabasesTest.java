@@ -443,6 +443,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
 
   @Test
   @Tag("long")
+  @Tag("upgrade")
   void servicesEmittingAtFullSpeedKeepWorkingDuringTheUpgradeFromTheFirstVersion()
       throws Exception {
     upgradeTheFirstVersion(6, "");

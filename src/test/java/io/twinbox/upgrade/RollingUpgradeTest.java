@@ -49,6 +49,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
+  @Tag("upgrade")
   void eachEventIsAppliedOnceDuringARolloutAndARollback() throws Exception {
     Path jar = jar("aaee968");
     useEmptyDatabase("rolling");
@@ -122,12 +123,14 @@ class RollingUpgradeTest extends TwinboxTest {
         LAST_RELEASE
       })
   @Tag("long")
+  @Tag("upgrade")
   void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback(String version) throws Exception {
     rollOutAndBack(version, 300);
   }
 
   @Test
   @Tag("long")
+  @Tag("upgrade")
   void aConsumerOnAnOldVersionAppliesAScheduledEventPublishedByTheNewVersion() throws Exception {
     createTopicAndSubscription();
     jdbc.execute(
@@ -203,6 +206,7 @@ class RollingUpgradeTest extends TwinboxTest {
 
   @Test
   @Tag("long")
+  @Tag("upgrade")
   void aRequestIsNeverRetriedWithADifferentBodyAfterAnUpgradeOrARollback() throws Exception {
     Path jar = jar("55a1fdc");
     useEmptyDatabase("rolling_lookups");
