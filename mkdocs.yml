@@ -73,7 +73,9 @@ nav:
           - staging.md
           - console.md
           - change-a-running-system.md
+          - prometheus.md
           - backups.md
+          - restore-special-cases.md
       - Advanced:
           - edit-built-in-routes.md
           - share-transactions.md

@@ -143,10 +143,10 @@ class BillingExampleTest {
 
   @Test
   @Tag("slow")
-  void theRunbooksSqlCorrectsAOneCentErrorAndIsSafeToRepeat() throws IOException {
-    String runbook = Files.readString(Path.of("docs/runbook.md"));
-    int start = runbook.indexOf("INSERT INTO ledger_entry");
-    String correction = runbook.substring(start, runbook.indexOf("```", start));
+  void theManualsSqlCorrectsAOneCentErrorAndIsSafeToRepeat() throws IOException {
+    String page = Files.readString(Path.of("docs/change-a-running-system.md"));
+    int start = page.indexOf("INSERT INTO ledger_entry");
+    String correction = page.substring(start, page.indexOf("```", start));
     BillingMistake.RARE_CENT.makeIn(project);
     runUntilAtRest();
 

@@ -3,6 +3,7 @@ package io.twinbox.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.cloud.bigquery.QueryJobConfiguration;
+import io.twinbox.testing.Tutorial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -284,9 +286,16 @@ class QueryDocumentationTest extends ProduceFixture {
     run();
   }
 
+  /** ReloadedTutorialTest runs this query. */
+  @Test
+  void theFirstExampleIsTheTutorialsQuery(@TempDir Path project) throws IOException {
+    Tutorial.writeProject(Files.readString(Path.of("docs/tutorial-bigquery.md")), project);
+    assertThat(project.resolve("topics/usage/query.sql")).hasContent(example("FROM shop.usage"));
+  }
+
   static List<String> otherExamples() throws IOException {
     List<String> examples = examples("billing.(invoices|bookings|deleted_bookings)");
-    assertThat(examples("SELECT")).as("five have a test of their own").hasSize(examples.size() + 5);
+    assertThat(examples("SELECT")).as("six have a test of their own").hasSize(examples.size() + 6);
     return examples;
   }
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.pubsub.v1.Subscription;
-import io.twinbox.dev.TwinboxDev;
+import io.twinbox.files.TopicFile;
 import io.twinbox.local.pubsub.LocalPubSub;
 import io.twinbox.testing.ManagedPostgres;
 import io.twinbox.testing.Manual;
+import io.twinbox.testing.Tutorial;
 import io.twinbox.testing.TwinboxProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,34 +27,29 @@ class ServeManualTest {
 
   private final ManagedPostgres postgres = new ManagedPostgres();
   private final LocalPubSub pubSub = LocalPubSub.start();
-  private final JdbcTemplate shop = postgres.superuser("shop");
+  private final JdbcTemplate metering = postgres.superuser("metering");
   @TempDir private Path root;
 
   @BeforeEach
-  void createProjectAndDatabase() {
+  void createProjectAndDatabase() throws IOException {
     postgres.assumePsql();
-    try (TwinboxProcess init =
-        TwinboxProcess.java(
-                "init",
-                "-cp",
-                System.getProperty("java.class.path"),
-                TwinboxDev.class.getName(),
-                "init",
-                root.toString(),
-                "--topic=orders",
-                "--consumer=ledger",
-                "--no-deploy")
-            .start()) {
-      assertThat(init.exitCode()).as(init::output).isZero();
-    }
-    pubSub.createTopic("my-project", "orders");
+    Tutorial.writeProject(
+        TopicFile.read(Path.of("docs/tutorial-bigquery.md"))
+            + "```console\n$ %s```\n".formatted(Manual.blockWith("add-a-topic", "twinbox add")),
+        root);
+    createTopic("usage", "usage-ledger");
+    createTopic("payments", "payments-cashbook");
+    assertThat(run("serve", "CREATE DATABASE")).isEmpty();
+  }
+
+  private void createTopic(String topic, String subscription) {
+    pubSub.createTopic("my-project", topic);
     pubSub.createSubscription(
         Subscription.newBuilder()
-            .setName("projects/my-project/subscriptions/orders-ledger")
-            .setTopic("projects/my-project/topics/orders")
+            .setName("projects/my-project/subscriptions/" + subscription)
+            .setTopic("projects/my-project/topics/" + topic)
             .setEnableMessageOrdering(true)
             .build());
-    assertThat(run("serve", "CREATE DATABASE")).isEmpty();
   }
 
   @AfterEach
@@ -68,13 +65,13 @@ class ServeManualTest {
 
   private String emit(String database) {
     return postgres.shell(
-        root, Manual.blockWith("serve", "outbox_put").replace("-d shop", "-d " + database));
+        root, Manual.blockWith("serve", "outbox_put").replace("-d metering", "-d " + database));
   }
 
   private TwinboxProcess.Launch withSettings(TwinboxProcess.Launch launch, String database) {
     String settings =
         Manual.blockWith("serve", "SPRING_DATASOURCE_URL=")
-            .replace("db.example.com:5432/shop", postgres.address() + "/" + database);
+            .replace("db.example.com:5432/metering", postgres.address() + "/" + database);
     return launch
         .with(
             Splitter.on('\n')
@@ -87,7 +84,10 @@ class ServeManualTest {
   }
 
   private TwinboxProcess serve() {
-    return withSettings(TwinboxProcess.command("serve", root.toString()), "shop").start().ready();
+    return withSettings(
+            TwinboxProcess.command("serve", root.toString(), "--without=produce"), "metering")
+        .start()
+        .ready();
   }
 
   private String migrate(String database, int exitCode) {
@@ -101,16 +101,17 @@ class ServeManualTest {
   }
 
   private void assertTheApplicationCanOnlyEmit(TwinboxProcess service) {
-    assertThat(emit("shop")).as(service::output).isEmpty();
-    eventually().until(() -> shop.queryForList("TABLE ledger_orders").size() == 1);
-    assertThatThrownBy(() -> postgres.as("shop_app", "shop").execute("TABLE pubsub_outbox"))
+    assertThat(emit("metering")).as(service::output).isEmpty();
+    eventually().until(() -> metering.queryForList("TABLE cashbook_payments").size() == 1);
+    assertThatThrownBy(() -> postgres.as("metering_app", "metering").execute("TABLE pubsub_outbox"))
         .rootCause()
         .hasMessageContaining("permission denied");
   }
 
   private void assertTheCopyWorks(String database) {
     migrate(database, 0);
-    assertThat(postgres.objectsIn(database, "public")).containsExactly("ledger_orders");
+    assertThat(postgres.objectsIn(database, "public"))
+        .containsExactlyInAnyOrder("ledger_usage", "cashbook_payments");
     assertThat(postgres.as("twinbox", database).queryForList("TABLE transactional_inbox"))
         .hasSize(1);
     assertThat(emit(database)).isEmpty();
@@ -118,30 +119,31 @@ class ServeManualTest {
 
   @Test
   void anApplicationEmitsWithItsOwnUserAndASmallServerGetsAWarning() {
-    shop.execute("ALTER DATABASE shop CONNECTION LIMIT 22");
+    metering.execute("ALTER DATABASE metering CONNECTION LIMIT 22");
 
     try (TwinboxProcess service = serve()) {
       assertTheApplicationCanOnlyEmit(service);
-      assertThat(postgres.objectsIn("shop", "public")).containsExactly("ledger_orders");
+      assertThat(postgres.objectsIn("metering", "public"))
+          .containsExactlyInAnyOrder("ledger_usage", "cashbook_payments");
       eventually().until(() -> service.output().contains("The database allows 22 connections"));
       eventually()
-          .until(() -> service.output().contains("The next reconcile of orders-ledger runs at"));
+          .until(() -> service.output().contains("The next reconcile of usage-ledger runs at"));
       assertThat(service.output())
           .contains(
               "uses the database jdbc:postgresql://127.0.0.1:",
-              "dispatch to the topic orders",
-              "consume from the subscription orders-ledger")
+              "dispatch to the topic usage",
+              "consume from the subscription usage-ledger")
           .doesNotContain("change-me");
     }
   }
 
   @Test
   void anInstallationInPublicDoesNotGetASecondOutboxAndInbox() {
-    postgres.migrate("twinbox", "shop?currentSchema=public");
+    postgres.migrate("twinbox", "metering?currentSchema=public");
 
-    assertThat(migrate("shop", 1)).contains("Twinbox's tables are in the schema public");
+    assertThat(migrate("metering", 1)).contains("Twinbox's tables are in the schema public");
 
-    assertThat(postgres.objectsIn("shop", "events")).isEmpty();
+    assertThat(postgres.objectsIn("metering", "events")).isEmpty();
   }
 
   @Test
@@ -151,29 +153,30 @@ class ServeManualTest {
       assertTheApplicationCanOnlyEmit(service);
     }
 
-    assertThat(run("backups", "shop_2")).isEmpty();
-    assertTheCopyWorks("shop_2");
+    assertThat(run("backups", "metering_2")).isEmpty();
+    assertTheCopyWorks("metering_2");
 
     String withoutOwners =
-        "createdb --owner=twinbox shop_3; pg_restore -d shop_3 --no-owner --no-acl backup.dump";
+        "createdb --owner=twinbox metering_3; pg_restore -d metering_3 --no-owner --no-acl backup.dump";
     assertThat(postgres.shell(root, withoutOwners)).isEmpty();
-    assertThat(migrate("shop_3", 1)).contains("Twinbox's tables are in the schema events");
-    String repair = "ADMIN_URL=shop_3 OWNER=twinbox\n" + Manual.blockWith("backups", "REASSIGN");
+    assertThat(migrate("metering_3", 1)).contains("Twinbox's tables are in the schema events");
+    String repair =
+        "ADMIN_URL=metering_3 OWNER=twinbox\n" + Manual.blockWith("backups", "REASSIGN");
     assertThat(postgres.shell(root, repair)).doesNotContainIgnoringCase("error");
-    assertTheCopyWorks("shop_3");
+    assertTheCopyWorks("metering_3");
   }
 
   @Test
   @Tag("long")
   void anApplicationEmitsWithoutTheRoleOrWithARoleThatIsCreatedLater() {
-    shop.execute("DROP ROLE twinbox_emit");
+    metering.execute("DROP ROLE twinbox_emit");
     try (TwinboxProcess service = serve()) {
-      assertThat(emit("shop")).contains("ERROR");
+      assertThat(emit("metering")).contains("ERROR");
       assertThat(run("serve", "twinbox_allow_emit")).isEmpty();
       assertTheApplicationCanOnlyEmit(service);
     }
 
-    shop.execute("DROP OWNED BY shop_app; CREATE ROLE twinbox_emit ROLE shop_app");
+    metering.execute("DROP OWNED BY metering_app; CREATE ROLE twinbox_emit ROLE metering_app");
 
     try (TwinboxProcess service = serve()) {
       assertTheApplicationCanOnlyEmit(service);

@@ -35,12 +35,14 @@ class SettingsFileTest {
   void aShellGetsTheSameValuesAsDocker(String shell) throws IOException {
     assumeTrue(!run("sh", "command -v " + shell).isEmpty(), shell + " is not installed");
     Files.writeString(
-        root.resolve("shop.env"),
+        root.resolve("metering.env"),
         String.join("\n", SETTINGS)
             + "\n\n \t\n\r\n# It's a comment\n  #TEST_COMMENT=1\n \tTEST_INDENTED=1\nTEST_CRLF=2\r\nTEST_LAST=3");
 
     List<String> variables =
-        run(shell, Manual.blockWith("serve", "< ../shop.env") + "env | grep ^TEST_ | tr '\\r' '?'");
+        run(
+            shell,
+            Manual.blockWith("serve", "< ../metering.env") + "env | grep ^TEST_ | tr '\\r' '?'");
 
     assertThat(variables)
         .containsAll(SETTINGS)
