@@ -77,6 +77,9 @@ final class FolderSettings {
   private final Map<String, String> variables;
   private final Map<String, String> options;
 
+  /** The start asks for each folder's settings several times, and they are slow to read. */
+  private final Map<Folder, ConfigurableEnvironment> read = new HashMap<>();
+
   /**
    * Needs all folders, even excluded ones, to tell which folder an environment variable belongs to.
    * For example, ORDERS_MAIL_URL belongs to "orders/mail" if that exists, and not to "orders".
@@ -113,10 +116,11 @@ final class FolderSettings {
   /** Returns the variables that are for this folder only, without their prefix. */
   Map<String, Object> ownVariables(Folder folder) {
     Map<String, Object> own = new HashMap<>();
+    String prefix = folder.prefix();
     variables.forEach(
         (name, value) -> {
-          if (owners(name).contains(folder)) {
-            own.put(name.substring(folder.prefix().length()), value);
+          if (name.startsWith(prefix) && owners(name).contains(folder)) {
+            own.put(name.substring(prefix.length()), value);
           }
         });
     return own;
@@ -132,7 +136,7 @@ final class FolderSettings {
   }
 
   ConfigurableEnvironment of(Folder folder) {
-    return withFiles(withoutFiles(folder), folder.dir());
+    return read.computeIfAbsent(folder, it -> withFiles(withoutFiles(it), it.dir()));
   }
 
   private static ConfigurableEnvironment withFiles(Environment variables, Path dir) {
