@@ -60,18 +60,21 @@ recent AS (
   FROM produce_run
   WHERE topic_name = :topic AND (backfill <> '' OR rows_queued > 0) AND coalesce(finished_at, started_at + interval '2 hours') >= :waiting_since
 ),
--- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that the query's nightly
--- `reconcile` has found. If that result is over two hours old, more rows may have been loaded since. Then stop at the newest row that was
--- read, or three days ago if that is later.
+-- A table that is loaded each night gets rows that are dated before the last run. Stop at the oldest unread row that this command, or else the
+-- query's nightly `reconcile`, has found. If that result is over two hours old, more rows may have been loaded since. Then stop at the newest row
+-- that was read, or three days ago if that is later, unless the operator has passed --until or --final.
 -- For the folder's own query, findings.sql knows the unread rows exactly.
 unread AS (
-  SELECT min(least(unread_since, CASE WHEN (checked_at > now() - interval '2 hours' OR :has_chosen_until) IS NOT TRUE THEN trusted END))
+  SELECT min(least(unread_since, CASE WHEN (checked_at > now() - interval '2 hours' OR :needs_newest) IS NOT TRUE THEN trusted END))
   FROM source
   JOIN produce_schedule AS s USING (source)
   LEFT JOIN LATERAL (SELECT checked_at, unread_since
                      FROM reconcile_result
                      WHERE topic_name = :topic AND unread_since IS NOT NULL AND checked_at > greatest(read_at, now() - interval '26 hours')
                        AND (consumer = :topic || '/' || s.source OR NOT starts_with(consumer, :topic || '/'))
+                     UNION ALL
+                     SELECT clock_timestamp(), time FROM unnest(:checked_queries, CAST(:unread_times AS timestamptz[])) AS found (query, time)
+                     WHERE query = :topic || '/' || s.source
                      ORDER BY checked_at DESC LIMIT 1) AS nightly ON true,
        -- An open difference can only end if its time range is compared again.
        greatest((SELECT max(newest) + interval '1 second' FROM produce_run WHERE topic_name = :topic AND backfill = ''),

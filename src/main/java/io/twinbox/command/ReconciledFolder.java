@@ -20,7 +20,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -50,6 +52,12 @@ final class ReconciledFolder implements AutoCloseable {
 
   /** When this run must end, or null if it may take any time. */
   Deadline deadline;
+
+  /** Whether the caller takes success as proof, so the newest amounts must be compared too. */
+  boolean requiresFinal;
+
+  /** The folders of one command share the time of each query's oldest unread row. */
+  Map<String, String> unread = new HashMap<>();
 
   private final String program;
   private final Consumer<String> progress;
@@ -128,7 +136,8 @@ final class ReconciledFolder implements AutoCloseable {
       }
       Instant end = until == null ? settled.time("now") : until;
       databases.exposeInboxTo(outbox, settled.time("from"));
-      settled.settle(outbox, inbox, databases.hasSeparateInbox());
+      boolean needsNewest = until != null || requiresFinal;
+      settled.settle(outbox, inbox, databases.hasSeparateInbox(), needsNewest, unread);
       ledger = new TotalsReconciler(settings, inbox, settled, progress);
       RuntimeException failure = null;
       try {
@@ -227,6 +236,9 @@ final class ReconciledFolder implements AutoCloseable {
     }
     states.addAll(reconciliation.run(settled.facts(), until, limit, program));
     openSince = reconciliation.openSince;
+    if (settled.facts().getValues().get("unread_since") instanceof String time) {
+      unread.put(topic + "/" + settings.getProperty("twinbox.source"), time);
+    }
     if (Folders.hasQuery(dir) && read.rows() == 0) {
       readNothing = !states.isEmpty();
       notes.add(

@@ -8,6 +8,7 @@ import io.twinbox.files.Folders;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,18 +130,21 @@ public final class ProjectService implements AutoCloseable {
     repeat("Offering to take requests", offer);
     Connections.warnIfScarce(twinboxes.running().values());
     repeat("Reading the overview", this::sample);
+    // A consumer's totals end before the unread rows that the query's folder has just found.
+    List<Folder> reconciled =
+        routes.keySet().stream()
+            .filter(folder -> routes.get(folder).contains(RouteSets.RECONCILE))
+            .sorted(Comparator.comparing(folder -> !folder.has("query.sql")))
+            .toList();
     repeat(
         "Running reconcile",
         () ->
-            twinboxes
-                .running()
+            reconciled.stream()
+                .flatMap(folder -> Stream.ofNullable(twinboxes.running().get(folder)))
                 .forEach(
-                    (folder, context) -> {
-                      if (routes.get(folder).contains(RouteSets.RECONCILE)) {
+                    context ->
                         reconcileIfDue.accept(
-                            context.getEnvironment(), context.getBean(DataSource.class));
-                      }
-                    }));
+                            context.getEnvironment(), context.getBean(DataSource.class))));
     log.info(
         "Started {} folders. The console is at /actuator/hawtio on port {}",
         routes.size(),

@@ -105,7 +105,7 @@ class LongHistoryTest extends CommandTestBase {
               Settlement settled =
                   Settlement.begin(
                       environment, session, session, now.minus(Duration.ofDays(1)), now);
-              settled.settle(session, session, false);
+              settled.settle(session, session, false, true, Map.of());
               settled.facts().addValue("follows_own_key", false);
               assertThat(
                       new Reconciliation(session, session).run(settled.facts(), now, 10, "twinbox"))

@@ -59,7 +59,6 @@ public record Settlement(MapSqlParameterSource facts) {
                 .addValue("lookback", settings.getProperty("twinbox.produce.lookback"))
                 .addValue("retention_days", SubscriptionProperties.of(settings).days())
                 .addValue("period", period, Types.OTHER)
-                .addValue("has_chosen_until", until != null)
                 .addValue("chosen_from", from, Types.OTHER))
         .read(inbox, "consumer")
         .read(outbox, "start")
@@ -70,9 +69,21 @@ public record Settlement(MapSqlParameterSource facts) {
   /**
    * Finds the time before which all events have been processed. The outbox is read before the
    * inbox, so that an event that moves from one to the other meanwhile is not missed.
+   *
+   * @param needsNewest whether to include amounts that may belong to rows which nobody has seen
+   * @param unread the time of the oldest unread row of each topic/source that was just reconciled
    */
-  public void settle(Connection outbox, Connection inbox, boolean isSeparate) {
-    facts.addValue("is_separate", isSeparate);
+  public void settle(
+      Connection outbox,
+      Connection inbox,
+      boolean isSeparate,
+      boolean needsNewest,
+      Map<String, String> unread) {
+    facts
+        .addValue("is_separate", isSeparate)
+        .addValue("needs_newest", needsNewest)
+        .addValue("checked_queries", unread.keySet().toArray(String[]::new))
+        .addValue("unread_times", unread.values().toArray(String[]::new));
     read(outbox, "backlog").read(outbox, "unapplied");
     if (isSeparate) {
       read(inbox, "unapplied");
