@@ -41,7 +41,7 @@ public class NameCheck {
   /** A topic that the database knows, and that may be the current topic before a rename. */
   private record SimilarTopic(String name, boolean hasKnownTables) {}
 
-  private record FirstUnread(String topic, String source, String time) {}
+  private record FirstUnread(String topic, String source, String time, boolean isReplaced) {}
 
   NameCheck(
       JdbcClient jdbc,
@@ -122,7 +122,7 @@ public class NameCheck {
       // The rows of a DATE column are all dated at midnight, so no row lies before the next one.
       Instant day = unread.truncatedTo(ChronoUnit.DAYS);
       boolean isDate = unread.equals(day.plus(1, ChronoUnit.MICROS));
-      if (from.isAfter(isDate ? day.plus(1, ChronoUnit.DAYS) : unread)) {
+      if (!old.isReplaced && from.isAfter(isDate ? day.plus(1, ChronoUnit.DAYS) : unread)) {
         log.warn(
             "twinbox.produce.from is later than the last row of {} with the source {}. If this query replaces that one, the rows in between are never read. To emit them, run `twinbox backfill --topic={} --source={} --from={} --until={}`",
             old.topic,

@@ -165,8 +165,8 @@ class SeparateRunsTest extends TwinboxTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void aRenamedSourceWarnsOnceIfItStartsLaterThanTheOldOneStopped(CapturedOutput log) {
-    String gap = "--from=2026-03-01T10:00:00.000001Z --until=2026-03-02T00:00:00Z";
+  void aRenamedSourceWarnsOnceIfItStartsLaterThanTheLastOneStopped(CapturedOutput log) {
+    String gap = "--from=2026-03-01T11:00:00.000001Z --until=2026-03-02T00:00:00Z";
     addRows(0, 5, "2026-03-01T10:00:00Z");
     produce();
     jdbc.execute(
@@ -174,7 +174,8 @@ class SeparateRunsTest extends TwinboxTest {
 
     produce("twinbox.source=exact", "twinbox.produce.from=2026-03-01T10:00:00.000001Z");
     assertThat(log.getAll()).doesNotContain("never read");
-    jdbc.execute("DELETE FROM produce_watermark WHERE source = 'exact'");
+    addRows(5, 7, "2026-03-01T11:00:00Z");
+    produce("twinbox.source=exact", "twinbox.produce.from=2026-03-01T10:00:00.000001Z");
 
     produce("twinbox.source=late", "twinbox.produce.from=2026-03-02T00:00:00Z");
     produce("twinbox.source=late", "twinbox.produce.from=2026-03-02T00:00:00Z");
