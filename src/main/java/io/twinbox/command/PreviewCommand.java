@@ -52,6 +52,9 @@ import picocli.CommandLine.Spec;
         "Exits with 1 if the run would fail, for example because of twinbox.produce.max-events.")
 final class PreviewCommand implements Callable<Integer> {
 
+  private static final String CAN_CHECK_START =
+      "SELECT to_regproc('produce_refuse_early_start') IS NOT NULL";
+
   private Environment environment;
   private final LocalRunSettings run;
 
@@ -127,7 +130,8 @@ final class PreviewCommand implements Callable<Integer> {
         csv.save();
       }
       requireAcceptedNames(JdbcClient.create(jdbc));
-      if (from == null) {
+      // A preview of the next version may run before the rollout has migrated the database.
+      if (from == null && jdbc.queryForObject(CAN_CHECK_START, Map.of(), Boolean.class)) {
         jdbc.queryForList(Tally.statement("refuse-early-start"), parameters);
       }
       requireWithinLimit(counts.get(0).rows(), (Long) range.get("allowed"), jdbc.getJdbcTemplate());
