@@ -31,45 +31,45 @@ public record DatabaseFailure(String cause, String advice) {
             + " and `ignore_startup_parameters = options` in PgBouncer. "
             + CLOUD_SQL_POOLER),
     SCHEMA(
-        "3F000|22023 .*search_path",
+        "^3F000|^22023 .*search_path",
         "In SPRING_DATASOURCE_URL, put a schema's name in double quotes if it is more than lower-case"
             + " letters: `?currentSchema=%22Billing%22`."),
     TIME_ZONE(
-        "22023 .*TimeZone",
+        "^22023 .*TimeZone",
         "PostgreSQL does not know the time zone of this process. Set another one, for example with"
             + " JAVA_TOOL_OPTIONS=-Duser.timezone=UTC."),
     IAM(
-        "28000 .*Cloud SQL IAM|28P01 .*@\\S+\\.iam\\b",
+        "^28000 .*Cloud SQL IAM|^28P01 .*@\\S+\\.iam\\b",
         "The pod's service account needs roles/cloudsql.instanceUser, and must be an IAM user of the"
             + " instance. SPRING_DATASOURCE_USERNAME must be its address without .gserviceaccount.com."
             + " A new permission can take several minutes to work."),
     LOGIN(
-        "28P01|08004|password authentication failed",
+        "^28P01|^08004|password authentication failed",
         "Check SPRING_DATASOURCE_USERNAME and SPRING_DATASOURCE_PASSWORD."),
     HOST_BASED_ACCESS(
-        "28000",
+        "^28000",
         "If the server requires SSL, add sslmode=require to SPRING_DATASOURCE_URL. Otherwise, allow"
             + " this user and address in its pg_hba.conf."),
     DATABASE(
-        "3D000|no such database",
+        "^3D000|no such database",
         "Create the database, or correct its name in SPRING_DATASOURCE_URL."),
     TOO_MANY(
-        "53300",
+        "^53300",
         "Raise the limit in PostgreSQL, or lower SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE or the"
             + " number of processes. Under serve, lower --connections."),
     ARGUMENTS(
-        "42883 .*\\Woutbox_schedule\\(",
+        "^42883 .*\\Woutbox_schedule\\(",
         "Check the names and types of the arguments (docs/schedule.md), and that the database is migrated. If due_at is in Unix seconds, write to_timestamp(seconds)."),
     TABLES(
-        "42(P01|883) .*\\W(pubsub_outbox|outbox_|transactional_inbox|inbox_|produce_|twinbox_)",
+        "^42(P01|883) .*\\W(pubsub_outbox|outbox_|transactional_inbox|inbox_|produce_|twinbox_)",
         "Twinbox's tables are missing here. To create them, start Twinbox with TWINBOX_MIGRATIONS=only and no command, as the migration job does."
             + " If they are in another schema, add `?currentSchema=NAME` to SPRING_DATASOURCE_URL."),
     READ_ONLY(
-        "08001 .*targetServerType",
+        "^08001 .*targetServerType",
         "The server is a read replica or a standby, or has default_transaction_read_only on. Point"
             + " SPRING_DATASOURCE_URL at the primary, or promote this server."),
     UNREACHABLE(
-        "(08|57P)\\w+ ",
+        "^(08|57P)\\w+ ",
         "Check that the database is running and reachable, and that SPRING_DATASOURCE_URL,"
             + " SPRING_DATASOURCE_USERNAME and SPRING_DATASOURCE_PASSWORD are correct.");
 

@@ -67,6 +67,12 @@ class DatabaseFailureTest {
   }
 
   @Test
+  void aNumberInTheMessageIsNotTakenForAnSqlState() {
+    String message = "28000 or 53300 may mean the event 1f08c2 or the message 3D000";
+    assertThat(explain(fatal("22023", message))).endsWith(message);
+  }
+
+  @Test
   void aFailedLoginPointsOutALineBreakInThePassword() {
     assertThat(explain(fatal("28P01", "password authentication failed"), "geheim\n"))
         .endsWith(
