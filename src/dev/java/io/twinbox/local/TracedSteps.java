@@ -23,10 +23,12 @@ import org.apache.camel.util.json.Jsoner;
 @ManagedResource(description = "The traced steps of a local run")
 public final class TracedSteps extends ManagedBacklogTracer {
 
+  private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"?";
+
+  /** Matches a secret's name, and then a string, a placeholder, a nested field or plain text. */
   private static final String SECRET_FIELD =
-      "("
-          + SecretNames.HIDDEN
-          + "[\\w-]{0,80}+\"?\\s*[:=]\\s*)(?:\"(?:[^\"\\\\]|\\\\.)*+\"?|\\{\\{.*?}}|[^&,}\\n]+)";
+      "(%s[\\w-]{0,80}+\"?\\s*[:=]\\s*)(?:%2$s|\\{\\{.*?}}|[{\\[](?:%2$s|[^&,}\\n])*+|[^&,}\\n]+)"
+          .formatted(SecretNames.HIDDEN, QUOTED);
 
   TracedSteps(CamelContext camel, BacklogTracer tracer) {
     super(camel, tracer);

@@ -65,6 +65,7 @@ class LocalTracingTest {
             from:
               uri: direct:handle
               steps:
+                - setHeader: {name: note, constant: '{"credentials":{"password":"a&private"}}'}
                 - convertBodyTo: java.nio.ByteBuffer
                 - convertBodyTo: byte[]
                 - convertBodyTo: java.io.Reader
@@ -145,6 +146,7 @@ class LocalTracingTest {
             "apply-once",
             "{{provider.key}}",
             "{access_token=(hidden), id=7, ",
+            "credentials&quot;:(hidden)",
             "event_key=E-1")
         .containsPattern("Idempotency-Key'>\\p{XDigit}{8}-")
         .containsOnlyOnce("publish-if-any")
