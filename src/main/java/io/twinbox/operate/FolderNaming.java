@@ -12,7 +12,7 @@ public final class FolderNaming extends MetadataNamingStrategy {
 
   public FolderNaming(String folder) {
     super(new AnnotationJmxAttributeSource());
-    this.folder = folder;
+    this.folder = folder.replaceFirst("^\\./", "");
   }
 
   @Override
