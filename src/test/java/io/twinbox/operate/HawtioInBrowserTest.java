@@ -17,12 +17,11 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 
-/** Hawtio in a real browser. {@code -Dscreenshots=docs/images} updates the picture in the docs. */
+/** Hawtio in a real browser. */
 @Tag("long")
 class HawtioInBrowserTest extends DeployedTest {
 
-  private static final Path SCREENSHOTS =
-      Path.of(System.getProperty("screenshots", "target/screenshots"));
+  private static final Path SCREENSHOTS = Path.of("target/screenshots");
 
   private ChromeDriver browser;
 
