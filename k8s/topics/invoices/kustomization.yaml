@@ -29,7 +29,7 @@ transformers:
 images:
   - name: twinbox
     newName: europe-docker.pkg.dev/PROJECT/twinbox/twinbox
-    newTag: 0.10.0
+    newTag: 0.11.0
 configMapGenerator:
   - name: environment
     behavior: merge

@@ -93,7 +93,8 @@ class SchemaTest extends TwinboxTest {
             entry("V58__requests.sql", 1375598981),
             entry("V59__refusals.sql", 692321609),
             entry("V60__empty_totals_by_hand.sql", -2027013449),
-            entry("V61__removed_queries.sql", -1538478903));
+            entry("V61__removed_queries.sql", -1538478903),
+            entry("V62__safe_repairs.sql", 1228436939));
   }
 
   /** Logical replication copies rows but not sequences, so a moved database has stale sequences. */
