@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.apache.camel.Exchange;
+import org.apache.camel.Header;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,24 +35,44 @@ class SkippedWorkTest {
 
   private static final String PARSE = "- unmarshal: {json: {}}\n- ";
   private static final String COUPON = "setHeader: {name: coupon, simple: '${body[coupon]}'} THEN ";
+  private static final String FEES = "io.twinbox.handler.SkippedWorkTest$Fees";
   private static final String PAYLOAD =
       """
       {"amount": {"cents": 5}, "none": null, "lines": [{"sku": 1}], "gaps": [1, null], "empty": []}""";
 
   @TempDir Path dir;
 
+  public static final class Fees {
+    public static String reference(@Header("coupon") String coupon) {
+      return "coupon-" + coupon;
+    }
+
+    public static String describe(Object body) {
+      return "body-" + body;
+    }
+
+    public static String nothing() {
+      return null;
+    }
+  }
+
   private static Handlers withEdition(String edition) {
     return new Handlers(new MockEnvironment().withProperty("twinbox.edition", edition), DATABASE);
   }
 
   @BeforeAll
-  static void createProcedure() {
-    new JdbcTemplate(DATABASE).execute("CREATE PROCEDURE book(int) LANGUAGE sql AS ''");
+  static void createSchema() {
+    new JdbcTemplate(DATABASE)
+        .execute(
+            """
+            CREATE PROCEDURE book(int) LANGUAGE sql AS '';
+            CREATE TABLE customer (id int PRIMARY KEY, vat int);
+            INSERT INTO customer VALUES (1, NULL)""");
   }
 
   /** Returns the handler's error, or else "applied". */
   private String outcome(Handlers handlers, String steps) {
-    handlers.load(dir, PARSE + steps.replace(" THEN ", "\n- "));
+    handlers.load(dir, PARSE + steps.replace(" THEN ", "\n- ").replace("FEES", FEES));
     Exchange result = handlers.run(PAYLOAD.getBytes(UTF_8), Map.of());
     return result.isFailed() ? Causes.describe(result.getException()) : "applied";
   }
@@ -85,6 +106,14 @@ class SkippedWorkTest {
           ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN setBody: {constant: "SELECT CAST(:?a AS int)"} THEN to: jdbc:dataSource?useHeadersAsParameters=true
           ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN setHeader: {name: b, header: a} THEN removeHeader: a THEN to: "sql:CALL book(:#b)"
           ${body[totl]}            | setHeader: {name: a, simple: "VALUE"} THEN split: {header: a, steps: [log: a]}
+          ${variable.p}            | to: {uri: "sql:SELECT sum(id) FROM customer WHERE false?outputType=SelectOne", variableReceive: p} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${header.p}              | to: "sql:SELECT max(vat) AS vat FROM customer?outputType=SelectOne&outputHeader=p" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT (SELECT id FROM customer WHERE false)?outputType=SelectOne" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT b.id FROM customer a LEFT JOIN customer b ON false?outputType=SelectOne" THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${variable.p}            | to: {uri: "sql:SELECT id FROM customer?outputType=SelectOne", variableReceive: p} THEN removeVariable: p THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT id FROM customer?outputType=SelectOne" THEN bean: {beanType: FEES, method: nothing} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT vat FROM customer?outputType=SelectOne" THEN bean: {beanType: FEES, method: nothing} THEN to: "sql:SELECT CAST(:#VALUE AS int)"
+          ${body}                  | to: "sql:SELECT vat FROM customer?outputType=SelectOne" THEN setBody: {constant: SELECT 1 WHERE false} THEN to: jdbc:dataSource?outputType=SelectOne THEN to: "sql:SELECT CAST(:#VALUE AS int)"
           ${body[liens]}           | split: {simple: "VALUE", steps: [log: a]}
           ${body[none]}            | split: {simple: "VALUE", steps: [log: a]}
           ${body[gaps]}            | split: {simple: "VALUE", steps: [log: a]}
@@ -131,6 +160,11 @@ class SkippedWorkTest {
         "setBody: {simple: '1${optional(${header.coupon.trim()})}'} THEN to: 'sql:CALL book(:#${body})'",
         "setHeader: {name: coupon_id, constant: 1} THEN to: 'sql:CALL book(:#${header.coupon_id.trim()})'",
         "setBody: {constant: <coupon>1</coupon>} THEN setBody: {xpath: {expression: /coupon, resultType: String}} THEN to: 'sql:CALL book(:#${body})'",
+        "setHeader: {name: coupon-id, constant: 1} THEN to: 'sql:CALL book(:#${int:header[coupon-id]})'",
+        "setHeader: {name: a, constant: 1} THEN setBody: {simple: '${header.a} ?: ${header.coupon}'} THEN to: 'sql:CALL book(:#${body})'",
+        "setBody: {simple: '${map(a, ${optional(${header.coupon})}, b, ${isEmpty(${header.coupon})})}'} THEN to: 'sql:CALL book(:#a)'",
+        "to: 'sql:CALL book(:#${iif(${header.coupon} == null,0,${header.coupon})})'",
+        "setHeader: {name: coupon, constant: 1} THEN setBody: {simple: '${int:header[coupon]}${bean:type:FEES?method=reference}'} THEN to: 'sql:SELECT 1'",
         "to: 'sql:SELECT 5?outputType=SelectOne&outputHeader=coupon' THEN to: 'sql:CALL book(:#coupon)'"
       })
   void aHeaderThatIsNullMayBeTestedLoggedReplacedOrRemoved(String steps) {
@@ -153,6 +187,22 @@ class SkippedWorkTest {
         "setVariable: {name: a, header: coupon} THEN setBody: {simple: '/a/${variableAs(a,String)}/b'}",
         "removeHeader: coupon THEN setBody: {simple: '/a/${headerAs(coupon,String)}/b'}",
         "setBody: {header: coupon} THEN marshal: {json: {}}",
+        "setBody: {header: coupon} THEN to: dataformat:jackson:marshal",
+        "setVariable: {name: a, header: coupon} THEN to: {uri: 'dataformat:jackson:marshal', variableSend: a}",
+        "setBody: {header: coupon} THEN removeHeader: coupon THEN bean: {beanType: FEES, method: describe}",
+        "setBody: {simple: '${long:header[coupon]}'}",
+        "setBody: {simple: '${int:headers[Coupon]}'}",
+        "setBody: {simple: '${long:in.header.coupon}'}",
+        "setBody: {simple: '${headerAs(coupon,boolean)}'}",
+        "setBody: {simple: '${iif(${body[none]} == null,${long:header[coupon]},1)}'}",
+        "setBody: {constant: coupon} THEN setBody: {simple: '${long:header.${body}}'}",
+        "setHeader: {name: order.total, header: coupon} THEN setBody: {simple: '${long:header.order.total}'} THEN removeHeader: order.total",
+        "removeHeader: coupon THEN setBody: {simple: '${long:header[coupon]}'}",
+        "setVariable: {name: a, header: coupon} THEN setBody: {simple: '${long:variable[a]}'}",
+        "to: 'sql:CALL book(:#${int:header[coupon]})'",
+        "setVariable: {name: a, simple: '${bean:type:FEES?method=reference}'}",
+        "setVariable: {name: a, simple: '${bean:type:FEES?method=reference} ?: 0'}",
+        "setBody: {simple: '${in.headers}'}",
         "setBody: {simple: '${headers}'}",
         "setBody: {method: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}}",
         "bean: {beanType: java.util.Objects, method: 'toString(${header.coupon})'}",
@@ -176,7 +226,7 @@ class SkippedWorkTest {
         "to: 'LOOKUP' THEN setHeader: {name: vat, simple: '${body}'} THEN to: 'sql:CALL book(:#vat)'"
       })
   void aRowsNullIsAValueButNoRowIsAbsent(String steps) {
-    String lookup = "sql:SELECT CAST(NULL AS int) WHERE %s?outputType=SelectOne";
+    String lookup = "sql:SELECT vat FROM customer WHERE %s?outputType=SelectOne";
     String withRow = steps.replace("LOOKUP", lookup.formatted(true));
     String withoutRow = steps.replace("LOOKUP", lookup.formatted(false));
 
@@ -184,6 +234,16 @@ class SkippedWorkTest {
     assertThat(outcome(CURRENT, withoutRow)).containsAnyOf("is null", "Cannot find key");
     assertThat(outcome(CURRENT, withRow + " THEN " + withoutRow))
         .containsAnyOf("is null", "Cannot find key");
+  }
+
+  @Test
+  void aComputedNullFailsTheShortFormOfAParameterUnlessTheLookupGivesADefault() {
+    String steps =
+        "to: {uri: 'sql:SELECT %s FROM customer?outputType=SelectOne', variableReceive: p} THEN to: 'sql:CALL book(:#p)'";
+
+    assertThat(outcome(CURRENT, steps.formatted("max(vat)")))
+        .contains("${variable.p} is null", "write ${optional(${variable.p})}");
+    assertThat(outcome(CURRENT, steps.formatted("coalesce(max(vat), 0)"))).isEqualTo("applied");
   }
 
   @Test

@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import io.twinbox.errors.SqlState;
 import io.twinbox.handler.parameters.SqlParameterBinder;
 import io.twinbox.handler.template.Absent;
+import io.twinbox.handler.template.Absent.Reason;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -70,6 +71,7 @@ public final class LookupStep implements Processor {
 
   private final SqlParameterBinder binder = new SqlParameterBinder('#');
   private final ToDefinition step;
+  private final String written;
   private final String sql;
   private final boolean selectsOne;
   private final String header;
@@ -77,8 +79,8 @@ public final class LookupStep implements Processor {
   public LookupStep(ToDefinition step, SqlEndpoint endpoint) {
     this.step = step;
     this.header = endpoint.getOutputHeader();
-    this.sql =
-        "SELECT row_to_json(lookup.*) FROM (\n%s\n) AS lookup".formatted(endpoint.getQuery());
+    this.written = endpoint.getQuery();
+    this.sql = "SELECT row_to_json(lookup.*) FROM (\n%s\n) AS lookup".formatted(written);
     this.selectsOne = endpoint.getOutputType() == SqlOutputType.SelectOne;
   }
 
@@ -118,8 +120,10 @@ public final class LookupStep implements Processor {
       row.putAll(columns);
       rows.add(row);
     }
-    StepResults.FOUND_ROW.set(!rows.isEmpty());
     Object result = selectsOne ? singleResult(rows) : rows;
+    if (result == null && !rows.isEmpty()) {
+      StepResults.FOUND_NULL.set(reasonOfNull(exchange, hash, values));
+    }
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
       exchange.getMessage().setBody(result);
@@ -127,6 +131,24 @@ public final class LookupStep implements Processor {
     } else {
       ExchangeHelper.setVariable(exchange, step.getVariableReceive(), result);
     }
+  }
+
+  /**
+   * JSON does not say where a NULL comes from, so PostgreSQL describes the route's own statement.
+   */
+  private Reason reasonOfNull(Exchange exchange, String hash, List<Object> values)
+      throws Exception {
+    String jdbc = binder.prepareQuery(written, true, exchange);
+    ConnectionCallback<String> describe =
+        database -> {
+          try (PreparedStatement select = database.prepareStatement(jdbc)) {
+            binder.bind(select, written, values);
+            return StepResults.reasonOfNull(select.getMetaData()).name();
+          }
+        };
+    Tables tables = exchange.getProperty(TABLES, Tables.class);
+    // Keep the answer with the rows, so that a retry treats their NULL in the same way.
+    return Reason.valueOf(tables.read("NULL of " + step.getUri(), hash, describe));
   }
 
   private String credential(Exchange message, Map<String, Object> request) {

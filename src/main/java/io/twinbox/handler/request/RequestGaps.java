@@ -32,7 +32,7 @@ final class RequestGaps {
    * @param sentVariable the variable that is the request's body, or null
    */
   RuntimeException beforeRequest(Exchange exchange, String sentVariable) {
-    StepResults.useAllHeaders(exchange);
+    StepResults.useHeaders(name -> true, exchange);
     boolean lacksBody =
         sentVariable == null
             ? requiresBody && exchange.getMessage().getBody() == null

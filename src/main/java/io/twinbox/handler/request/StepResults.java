@@ -1,12 +1,17 @@
 package io.twinbox.handler.request;
 
+import static java.sql.ResultSetMetaData.columnNoNulls;
+
 import io.twinbox.handler.camel.Steps;
 import io.twinbox.handler.camel.WatchedStep;
 import io.twinbox.handler.template.Absent;
 import io.twinbox.handler.template.Absent.Reason;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.apache.camel.AsyncProcessor;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Exchange;
@@ -16,6 +21,7 @@ import org.apache.camel.component.sql.DefaultRowMapperFactory;
 import org.apache.camel.component.sql.RowMapperFactory;
 import org.apache.camel.component.sql.SqlEndpoint;
 import org.apache.camel.component.sql.SqlOutputType;
+import org.apache.camel.model.ConvertHeaderDefinition;
 import org.apache.camel.model.EnrichDefinition;
 import org.apache.camel.model.MarshalDefinition;
 import org.apache.camel.model.ToDefinition;
@@ -24,8 +30,10 @@ import org.springframework.jdbc.core.RowMapper;
 /** Follows {@link Absent} values through the steps that have an endpoint or run Java code. */
 public final class StepResults {
 
-  /** Whether this thread's lookup has found a row. Camel counts a row that is NULL as none. */
-  static final ThreadLocal<Boolean> FOUND_ROW = ThreadLocal.withInitial(() -> false);
+  /** What the single NULL that this thread's lookup has found means. Camel counts it as no row. */
+  static final ThreadLocal<Reason> FOUND_NULL = new ThreadLocal<>();
+
+  private static final String BODY_REASON = Absent.property(Assignments.BODY);
 
   /** The components that read a header only where Twinbox sees it. */
   private static final String TRANSPARENT =
@@ -42,28 +50,47 @@ public final class StepResults {
           public RowMapper<?> newColumnRowMapper() {
             RowMapper<?> columns = rows.newColumnRowMapper();
             return (row, number) -> {
-              FOUND_ROW.set(true);
+              if (row.getMetaData().getColumnCount() == 1 && row.getObject(1) == null) {
+                FOUND_NULL.set(reasonOfNull(row.getMetaData()));
+              }
               return columns.mapRow(row, number);
             };
           }
         });
   }
 
-  public static AsyncProcessor watch(CamelContext camel, NamedNode step, AsyncProcessor target) {
+  /**
+   * Only a NULL that a column holds is a value. One from {@code sum}, a function or a subquery, or
+   * from an outer join to a NOT NULL column, may mean that a row is missing.
+   */
+  static Reason reasonOfNull(ResultSetMetaData result) throws SQLException {
+    return result.getTableName(1).isEmpty() || result.isNullable(1) == columnNoNulls
+        ? Reason.UNKNOWN
+        : Reason.NULL;
+  }
+
+  public static AsyncProcessor watch(CamelContext camel, NamedNode step, AsyncProcessor guarded) {
+    AsyncProcessor target = WatchedStep.before(guarded, StepResults::forgetReplacedNull);
     if (step instanceof ToDefinition to) {
-      return watch(camel, to.getEndpointUri(), to.getVariableReceive(), target);
+      return watch(
+          camel, to.getEndpointUri(), to.getVariableSend(), to.getVariableReceive(), target);
     } else if (step instanceof EnrichDefinition enrich) {
-      return watch(camel, Steps.text(enrich), enrich.getVariableReceive(), target);
+      return watch(
+          camel, Steps.text(enrich), enrich.getVariableSend(), enrich.getVariableReceive(), target);
     } else if (step instanceof MarshalDefinition marshal) {
-      return WatchedStep.before(target, exchange -> useBody(marshal.getVariableSend(), exchange));
+      return usingBody(marshal.getVariableSend(), target);
+    } else if (step instanceof ConvertHeaderDefinition copy && copy.getToName() != null) {
+      return WatchedStep.before(
+          target, exchange -> useHeaders(copy.getName()::equalsIgnoreCase, exchange));
     }
-    return step.getShortName().matches("bean|process|script") ? usingAllHeaders(target) : target;
+    return step.getShortName().matches("bean|process|script") ? opaque(null, target) : target;
   }
 
   private static AsyncProcessor watch(
-      CamelContext camel, String uri, String variable, AsyncProcessor step) {
+      CamelContext camel, String uri, String sent, String variable, AsyncProcessor target) {
     String endpoint = Steps.name(uri, camel);
-    AsyncProcessor watched = endpoint.matches(TRANSPARENT) ? step : usingAllHeaders(step);
+    AsyncProcessor step = endpoint.startsWith("dataformat") ? usingBody(sent, target) : target;
+    AsyncProcessor watched = endpoint.matches(TRANSPARENT) ? step : opaque(sent, step);
     List<String> results = new ArrayList<>();
     if (variable != null) {
       results.add("variable." + variable);
@@ -80,9 +107,10 @@ public final class StepResults {
     return new WatchedStep(
         watched,
         exchange -> {
-          FOUND_ROW.set(false);
+          FOUND_NULL.remove();
           return () ->
-              results.forEach(name -> explain(name, selectsOne(sql) && FOUND_ROW.get(), exchange));
+              results.forEach(
+                  name -> explain(name, selectsOne(sql) ? FOUND_NULL.get() : null, exchange));
         });
   }
 
@@ -90,28 +118,46 @@ public final class StepResults {
     return sql != null && sql.getOutputType() == SqlOutputType.SelectOne;
   }
 
-  /**
-   * Records what a result means if it is null. A row's NULL is a value, and anything else is not.
-   */
-  private static void explain(String result, boolean isOfRow, Exchange exchange) {
-    if (isOfRow) {
-      new Absent("${%s}".formatted(result), Reason.NULL).storeIn(result, exchange);
+  /** Records what a lookup's NULL means. Any other result ends an earlier null's use as a value. */
+  private static void explain(String result, Reason reason, Exchange exchange) {
+    // On a header, UNKNOWN would fail the message as soon as any bean runs.
+    if (reason == Reason.NULL || (reason != null && !result.startsWith("header."))) {
+      new Absent("${%s}".formatted(result), reason).storeIn(result, exchange);
     } else if (Absent.storedIn(result, "", exchange).isNullInSql()) {
       exchange.removeProperty(Absent.property(result));
     }
   }
 
-  /** Java code or a stylesheet could build a text from any header, without Twinbox seeing it. */
-  private static AsyncProcessor usingAllHeaders(Processor step) {
-    return WatchedStep.before(step, StepResults::useAllHeaders);
+  /**
+   * Once a lookup's NULL has left the body, a later null in the body must not pass as that NULL.
+   */
+  private static void forgetReplacedNull(Exchange exchange) {
+    if (exchange.getMessage().getBody() != null) {
+      exchange.removeProperty(BODY_REASON);
+    }
   }
 
-  static void useAllHeaders(Exchange exchange) {
-    Absent.inHeaders(exchange, name -> true)
-        .forEach(header -> RequiredValues.use(header, exchange));
+  /**
+   * Java code or a stylesheet can read any header and replace the body, without Twinbox seeing it.
+   */
+  private static AsyncProcessor opaque(String sent, Processor step) {
+    return WatchedStep.before(
+        usingBody(sent, step),
+        exchange -> {
+          useHeaders(name -> true, exchange);
+          exchange.removeProperty(BODY_REASON);
+        });
   }
 
-  /** A null header may have become the body, which `marshal` would turn into the text "null". */
+  static void useHeaders(Predicate<String> names, Exchange exchange) {
+    Absent.inHeaders(exchange, names).forEach(header -> RequiredValues.use(header, exchange));
+  }
+
+  private static AsyncProcessor usingBody(String sent, Processor step) {
+    return WatchedStep.before(step, exchange -> useBody(sent, exchange));
+  }
+
+  /** A null header may have become the body, which the step could turn into the text "null". */
   private static void useBody(String variable, Exchange exchange) {
     Object body =
         variable == null ? exchange.getMessage().getBody() : exchange.getVariable(variable);

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.camel.Exchange;
 
 /**
@@ -27,6 +29,10 @@ public record Absent(String source, Reason reason) {
   }
 
   private static final String PROPERTY = "twinboxAbsent ";
+
+  private static final Pattern NAMED = Pattern.compile(PROPERTY + "(\\w+)\\.(.+)");
+
+  private static final String MENTION = "(?is).*%s(s|As)?[.:\\[('\" ]+(%s(?![\\w-])|\\$).*";
 
   private static final String DEFERRED = "twinboxDeferred";
 
@@ -105,6 +111,33 @@ public record Absent(String source, Reason reason) {
       }
     }
     return found;
+  }
+
+  /**
+   * Returns why the headers, variables and properties that a function mentions are null. Any
+   * spelling counts, such as {@code header[a]} or {@code headerAs(a,long)}, and so does a name that
+   * another function computes.
+   */
+  static List<Absent> mentionedIn(String function, Exchange exchange) {
+    List<Absent> found = new ArrayList<>();
+    for (Map.Entry<String, Object> property : exchange.getProperties().entrySet()) {
+      Matcher key = NAMED.matcher(property.getKey());
+      if (key.matches()
+          && property.getValue() instanceof Absent stored
+          && function.matches(MENTION.formatted(key.group(1), Pattern.quote(key.group(2))))
+          && read(key.group(1), key.group(2), exchange) == null) {
+        found.add(stored);
+      }
+    }
+    return found;
+  }
+
+  private static Object read(String kind, String name, Exchange exchange) {
+    return switch (kind) {
+      case "header" -> exchange.getMessage().getHeader(name);
+      case "variable" -> exchange.getVariable(name);
+      default -> exchange.getProperty(name);
+    };
   }
 
   /** Records that a header has become null, so that later steps watch all nulls closely. */

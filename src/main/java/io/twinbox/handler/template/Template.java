@@ -42,6 +42,13 @@ public final class Template extends ExpressionAdapter {
       Pattern.compile(
           "\\$\\{bean:(type:)?java\\.net\\.URLEncoder\\W+(method=)?encode\\(([^{}]|\\{[^{}]*})*}");
 
+  private static final Pattern READS_ALL_HEADERS =
+      Pattern.compile("\\bbean:|^\\$\\{[\\w.]*[hH]eaders(\\(\\))?}");
+
+  /** Matches a test, a default or `optional`. The function's other arguments report themselves. */
+  private static final Pattern ALLOWS_NULL =
+      Pattern.compile("\\{(optional|iif|not|isEmpty)\\(| \\?:? ");
+
   /** A part of the template. If it tests a value, as `?:` does, that value may be absent. */
   private record Node(
       String source,
@@ -55,19 +62,32 @@ public final class Template extends ExpressionAdapter {
       Absent absent = field == null || !Absent.areCollected() ? null : field.absence(exchange);
       if (absent != null) {
         absent.report();
-      } else if (Absent.areCollected() && source.equals("${headers}")) {
+      }
+    }
+
+    /** A function can hide a null header in its result, as `long:` does by returning 0. */
+    void reportNullHeaders(Exchange exchange) {
+      if (READS_ALL_HEADERS.matcher(source).find()) {
         Absent.inHeaders(exchange, name -> true).forEach(Absent::report);
+      }
+      if (!ALLOWS_NULL.matcher(source).find()) {
+        Absent.mentionedIn(source, exchange).forEach(Absent::report);
       }
     }
 
     Object evaluate(Exchange exchange) {
       Supplier<Object> evaluation = () -> expression.evaluate(exchange, Object.class);
-      return Absent.explainNull(
-          source,
-          () -> {
-            reportAbsentField(exchange);
-            return testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
-          });
+      Object value =
+          Absent.explainNull(
+              source,
+              () -> {
+                reportAbsentField(exchange);
+                return testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
+              });
+      if (Absent.areCollected() && Absent.deferred(exchange) != null) {
+        reportNullHeaders(exchange);
+      }
+      return value;
     }
   }
 

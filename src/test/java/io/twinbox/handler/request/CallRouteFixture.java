@@ -52,6 +52,8 @@ abstract class CallRouteFixture {
   /** The rows, as JSON, that every SQL query in the call route returns. */
   String rows;
 
+  Lookups.Database database;
+
   @BeforeAll
   void startCamel(@TempDir Path folder) throws IOException {
     topicDir = folder;
@@ -74,6 +76,7 @@ abstract class CallRouteFixture {
   @BeforeEach
   void reset() {
     provider.reset();
+    database = query -> rows;
     payload = "{\"total\": \"119.00\", \"name\": \"Müller 株\"}";
   }
 
@@ -121,7 +124,7 @@ abstract class CallRouteFixture {
             .setData(ByteString.copyFromUtf8(payload))
             .putAllAttributes(attributes)
             .build();
-    sequence = new RequestSequence(key, maybeBusy, atMostOnce, query -> rows);
+    sequence = new RequestSequence(key, maybeBusy, atMostOnce, database);
     return route.run(request -> Messages.copy(message, request), sequence);
   }
 

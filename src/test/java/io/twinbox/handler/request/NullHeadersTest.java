@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.config.Edition;
 import io.twinbox.local.provider.LocalProvider;
+import io.twinbox.testing.TwinboxTest;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests that a call may keep a missing field as null, as long as no request uses it. */
 class NullHeadersTest extends CallRouteFixture {
@@ -55,6 +57,9 @@ class NullHeadersTest extends CallRouteFixture {
       strings = {
         CHARGE,
         "- setBody: {header: coupon}\n- marshal: {json: {}}\n" + REMOVE + CHARGE,
+        "- setBody: {header: coupon}\n- to: dataformat:jackson:marshal\n" + REMOVE + CHARGE,
+        "- setBody: {simple: '${map(a, ${headerAs(coupon,boolean)})}'}\n" + REMOVE + CHARGE,
+        "- convertHeaderTo: {name: coupon, toName: Code, type: String}\n" + REMOVE + CHARGE,
         "- split: {header: coupon, steps: [log: a]}\n" + REMOVE + CHARGE,
         "- setBody: {simple: 'a=${header.coupon.trim()}'}\n" + REMOVE + CHARGE,
         "- to: sql:SELECT :#coupon?outputHeader=X-Token\n" + REMOVE + CHARGE,
@@ -79,16 +84,21 @@ class NullHeadersTest extends CallRouteFixture {
   }
 
   @Test
-  void aRowsNullMayEnterAnotherLookupButNoRequest() {
+  void aColumnsNullMayEnterAnotherLookupButNoRequestAndAComputedNullNeither() {
     camel.getGlobalOptions().put(Edition.SETTING, Edition.V0_10);
-    rows = "[{\"vat\": null}]";
+    JdbcTemplate jdbc = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
+    jdbc.execute("CREATE TABLE customer AS SELECT '119.00' AS total, CAST(NULL AS int) AS vat");
+    database = jdbc::execute;
     String lookups =
         """
-        - to: {uri: "sql:SELECT vat FROM customer?outputType=SelectOne", variableReceive: vat}
-        - to: {uri: "sql:SELECT :#vat", variableReceive: rate}
+        - unmarshal: {json: {}}
+        - to: {uri: "sql:SELECT vat FROM customer WHERE total = :#total?outputType=SelectOne", variableReceive: vat}
+        - to: {uri: "sql:SELECT CAST(:#vat AS int)", variableReceive: rate}
         """;
 
     assertThat(failure(lookups + "- setBody: {simple: 'vat=${variable.vat}'}\n" + CHARGE))
+        .hasMessageContaining("${variable.vat} is null");
+    assertThat(failure(lookups.replace("SELECT vat", "SELECT max(vat)") + CHARGE))
         .hasMessageContaining("${variable.vat} is null");
     call(lookups + CHARGE, Map.of());
     assertThat(provider.requests()).hasSize(1);
