@@ -122,7 +122,7 @@ public final class LookupStep implements Processor {
     }
     Object result = selectsOne ? singleResult(rows) : rows;
     if (result == null && !rows.isEmpty()) {
-      StepResults.FOUND_NULL.set(reasonOfNull(exchange, hash, values));
+      StepResults.FOUND_NULL.set(reasonOfNull(exchange, values));
     }
     exchange.getMessage().setHeader("CamelSqlRowCount", rows.size());
     if (step.getVariableReceive() == null) {
@@ -136,8 +136,7 @@ public final class LookupStep implements Processor {
   /**
    * JSON does not say where a NULL comes from, so PostgreSQL describes the route's own statement.
    */
-  private Reason reasonOfNull(Exchange exchange, String hash, List<Object> values)
-      throws Exception {
+  private Reason reasonOfNull(Exchange exchange, List<Object> values) throws Exception {
     String jdbc = binder.prepareQuery(written, true, exchange);
     ConnectionCallback<String> describe =
         database -> {
@@ -146,9 +145,8 @@ public final class LookupStep implements Processor {
             return StepResults.reasonOfNull(select.getMetaData()).name();
           }
         };
-    Tables tables = exchange.getProperty(TABLES, Tables.class);
-    // Keep the answer with the rows, so that a retry treats their NULL in the same way.
-    return Reason.valueOf(tables.read("NULL of " + step.getUri(), hash, describe));
+    // Do not store the answer. Another version finds the call's stored rows by their position.
+    return Reason.valueOf(RequestSequence.of(exchange).readAfresh(describe));
   }
 
   private String credential(Exchange message, Map<String, Object> request) {
