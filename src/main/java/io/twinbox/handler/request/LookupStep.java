@@ -146,7 +146,7 @@ public final class LookupStep implements Processor {
           }
         };
     // Do not store the answer. Another version finds the call's stored rows by their position.
-    return Reason.valueOf(RequestSequence.of(exchange).readAfresh(describe));
+    return Reason.valueOf(RequestSequence.of(exchange).describe(describe));
   }
 
   private String credential(Exchange message, Map<String, Object> request) {

@@ -132,6 +132,15 @@ public final class RequestSequence {
     return database.query(query);
   }
 
+  /** Asks about a lookup without saving the answer. An error fails the call, as a lookup's does. */
+  String describe(ConnectionCallback<String> query) {
+    try {
+      return readAfresh(query);
+    } catch (RuntimeException e) {
+      throw failLocally(e);
+    }
+  }
+
   /**
    * Fails the call after an error inside Twinbox, such as a failed SQL query. The route cannot
    * ignore the error, because it might then send different requests than a retry would.

@@ -84,7 +84,7 @@ public final class Template extends ExpressionAdapter {
                 reportAbsentField(exchange);
                 return testsValues ? Absent.allowedIn(evaluation) : evaluation.get();
               });
-      if (Absent.areCollected() && Absent.deferred(exchange) != null) {
+      if (!isLiteral && Absent.areCollected() && Absent.deferred(exchange) != null) {
         reportNullHeaders(exchange);
       }
       return value;

@@ -41,6 +41,7 @@ class NullHeadersTest extends CallRouteFixture {
   @ValueSource(
       strings = {
         "- log: ${header.coupon}\n" + REMOVE,
+        "- setBody: {simple: '${exchangeId} has no header coupon'}\n" + REMOVE,
         "- filter: {simple: '${header.coupon} == null', steps: [setHeader: {name: coupon, constant: none}]}\n",
         "- setHeader: {name: coupon, simple: \"${header.coupon} ?: 'none'\"}\n",
         "- setHeader: {name: coupon, simple: '${optional(${header.coupon})}'}\n",
