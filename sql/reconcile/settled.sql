@@ -83,6 +83,7 @@ unread AS (
 ),
 settled AS (
   SELECT date_trunc('second', least(min(until), (TABLE recent), (TABLE unread))) AS until,
+         ((TABLE unread) < min(until)) IS TRUE AS ends_before_unread,
          -- A rare query is on schedule, but more than a day behind the topic's services or another query. Without it, the range would end at "ahead".
          min(source) FILTER (WHERE current_at < (SELECT max(read_at) FROM scheduled) - interval '26 hours' OR current_at < services_until) AS rare_query,
          date_trunc('second', least(max(greatest(until, services_until)), (TABLE recent))) AS ahead,
@@ -91,7 +92,7 @@ settled AS (
          coalesce(min(until) FILTER (WHERE current_at IS NULL), now()) AS others_until
   FROM scheduled
 )
-SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet, rare_query, ahead,
+SELECT until AS settled, :moving + :waiting = 0 AS is_idle, is_quiet, rare_query, ahead, ends_before_unread,
        -- If the consumer has applied events of the time range, its totals should not be empty. EXISTS would scan the inbox from its oldest key.
        (SELECT count(*) > 0 FROM transactional_inbox WHERE consumer = :consumer AND created_at >= :from AND (:has_source OR created_at < settled.until))
          AND (NOT :has_source OR EXISTS (SELECT FROM produce_run WHERE topic_name = :topic AND rows_queued > 0 AND newest >= :from AND newest < settled.until)) AS has_applied,

@@ -56,6 +56,9 @@ final class ReconciledFolder implements AutoCloseable {
   /** Whether the caller takes success as proof, so the newest amounts must be compared too. */
   boolean requiresFinal;
 
+  /** True if a result that has to be final ends before rows that the query has yet to read. */
+  boolean awaitsQuery;
+
   /** The folders of one command share the time of each query's oldest unread row. */
   Map<String, String> unread = new HashMap<>();
 
@@ -138,6 +141,10 @@ final class ReconciledFolder implements AutoCloseable {
       databases.exposeInboxTo(outbox, settled.time("from"));
       boolean needsNewest = until != null || requiresFinal;
       settled.settle(outbox, inbox, databases.hasSeparateInbox(), needsNewest, unread);
+      if (requiresFinal && until == null && !pairs.isEmpty() && settled.is("ends_before_unread")) {
+        awaitsQuery = true;
+        notes.add("This result is not final, because the topic's query has unread rows.");
+      }
       ledger = new TotalsReconciler(settings, inbox, settled, progress);
       RuntimeException failure = null;
       try {

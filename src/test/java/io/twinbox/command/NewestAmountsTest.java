@@ -51,6 +51,17 @@ class NewestAmountsTest extends TotalsTestBase {
   @Test
   void aRowThatTheQueryHasYetToReadIsNoDifference() throws IOException {
     assertThat(result(queryFolder(QUERY), "--final")).isEqualTo("balanced");
+    assertThat(result(queryFolder(QUERY), "--until=" + now.minusSeconds(6 * 3600)))
+        .isNotEqualTo("different");
+  }
+
+  @Test
+  void aResultIsNotFinalIfTheNightlyRunHasFoundUnreadRows() throws IOException {
+    run("reconcile", queryFolder(QUERY), "--scheduled");
+
+    assertThat(reconcile()).isZero();
+    assertThat(reconcile("--final")).isEqualTo(4);
+    assertThat(out.toString()).contains("query has unread rows");
   }
 
   private String queryFolder(String sql) throws IOException {
