@@ -9,6 +9,7 @@ import io.twinbox.files.Snapshot;
 import io.twinbox.handler.camel.RouteSource;
 import io.twinbox.handler.camel.VariableNames;
 import io.twinbox.handler.request.HttpSteps;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -141,6 +142,9 @@ public final class TopicCamel {
 
     @Override
     public InputStream getInputStream() throws IOException {
+      if (!exists()) {
+        throw new FileNotFoundException(Path.of(file) + " does not exist");
+      }
       return Snapshot.open(Path.of(file));
     }
   }
