@@ -327,9 +327,9 @@ CREATE TABLE transactional_inbox_consumer (
   consumer text COLLATE "C" NOT NULL,
   subscription text NOT NULL,
   seen_at timestamptz NOT NULL DEFAULT now(),
-  -- As seen_at, but only processes that can be paused set it.
+  -- Unused. It has to stay while 0.11.0 may run, which writes it.
   new_seen_at timestamptz,
-  -- When a process of 0.5.0 or earlier, which ignores a pause, was last seen.
+  -- Unused. Drop it together with new_seen_at.
   old_seen_at timestamptz,
   -- When a process last began to read after a minute or more without any.
   returned_at timestamptz,
@@ -355,7 +355,6 @@ CREATE TABLE transactional_inbox_consumer (
   receives_all boolean NOT NULL DEFAULT true,
   CONSTRAINT transactional_inbox_consumer_pkey PRIMARY KEY (consumer)
 );
-CREATE TRIGGER transactional_inbox_consumer_note_old_process BEFORE INSERT OR UPDATE ON transactional_inbox_consumer FOR EACH ROW WHEN (new.new_seen_at IS DISTINCT FROM new.seen_at) EXECUTE FUNCTION inbox_note_old_process();
 
 -- Messages that could not take effect yet, stored whole and then acknowledged. A row is deleted in the transaction in
 -- which its message takes effect after all.
@@ -411,7 +410,6 @@ CREATE INDEX transactional_inbox_dead_letter_order ON transactional_inbox_dead_l
 CREATE INDEX transactional_inbox_dead_letter_replay ON transactional_inbox_dead_letter (consumer, id) WHERE replay;
 CREATE TRIGGER transactional_inbox_dead_letter_note_failure BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_note_failure();
 CREATE TRIGGER transactional_inbox_dead_letter_pass_on_doubt AFTER DELETE ON transactional_inbox_dead_letter FOR EACH ROW EXECUTE FUNCTION inbox_pass_on_doubt();
-CREATE TRIGGER transactional_inbox_dead_letter_read_old_error BEFORE INSERT OR UPDATE OF reason ON transactional_inbox_dead_letter FOR EACH ROW WHEN (new.reason !~~ 'Restored. %'::text) EXECUTE FUNCTION inbox_read_old_error();
 
 -- How often the handler has failed for a message so far, over all pods.
 CREATE TABLE transactional_inbox_failure (
@@ -679,7 +677,7 @@ WHERE discarded_at IS NULL
 CREATE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Only older Twinbox versions record failures in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
+-- Only an upgraded database has rows in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -818,7 +816,7 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The remaining columns keep queries that were written for Twinbox's first version working. lock_id and locked_at are no longer used.
+       -- lock_id, locked_at and discarded_by are always NULL. Removing a column would mean dropping the view, with users' grants and views on it.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
@@ -848,7 +846,7 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
                          -- If the totals are empty despite events, only a nightly run counts, because it raises an alarm of its own.
                          OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND (is_excused OR scheduled AND NOT is_excused) END)
                     AND unsettled = 0 AND since <= greatest(d.since, origin)
-                    -- Earlier versions do not know all faults of events, so their results do not resolve them.
+                    -- A stored result without is_excused has not looked for all faults of events, so it does not resolve them.
                     AND CASE name WHEN '' THEN is_excused IS NOT NULL ELSE until >= d.until END
                   OFFSET 0);
 
@@ -909,7 +907,7 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       WHERE consumer <> ''
       UNION ALL
       SELECT 'produce', topic || '/' || source, greatest(max(seen_at), (SELECT max(started_at) FROM produce_run WHERE (topic_name, source) = (topic, known.source))),
-             -- Only a maintain process reports a query every minute. One of 0.9.0 does not set is_watched, but may expect the query's nightly reconcile.
+             -- Only a maintain process reports a query every minute. A row from before is_watched existed counts if the query has a nightly reconcile.
              (max(seen_at) < now() - interval '5 minutes') IS TRUE
                AND (bool_or(is_watched) OR EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL)), false
       FROM (SELECT name, source, seen_at, is_watched FROM twinbox_tick WHERE job = 'produce'
@@ -926,11 +924,7 @@ SELECT part, name, paused_at, who, reason,
        (SELECT string_agg(process, ', ' ORDER BY process)
         FROM (SELECT process || CASE WHEN seen_at < now() - interval '15 seconds' THEN ' (does not respond)' ELSE '' END
               FROM twinbox_process AS r
-              WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id AND seen_at > now() - interval '1 minute'
-              UNION ALL
-              SELECT 'a process of 0.5.0 or earlier, which cannot be paused'
-              FROM transactional_inbox_consumer
-              WHERE p.part = 'consume' AND consumer = p.name AND old_seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
+              WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id AND seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
        (SELECT count(*) FROM twinbox_process AS r
         WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
           AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding
@@ -1027,12 +1021,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   call_begin, in the same transaction.
 --   Defined in V50.
 
--- call_settle(ids bigint[], waive boolean, reason text) RETURNS bigint
---   Retries messages after a restore, once an operator has confirmed that their external calls were never made. The calls
---   keep their idempotency keys. If "waive" is true, now or in an earlier repair, the messages are applied without making
---   the calls.
---   Defined in V41, V42.
-
 -- call_start_over(ids bigint[], reason text) RETURNS bigint
 --   Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that
 --   have succeeded.
@@ -1050,19 +1038,12 @@ WHERE seen_at > now() - interval '30 seconds';
 -- inbox_assign_key(id bigint, key text, reason text) RETURNS bigint
 --   Sets the message key of a dead letter that arrived without one, so that it can be replayed. Run it again to correct a
 --   mistyped key. Does nothing if the key is already in the inbox.
--- inbox_assign_key(id bigint, key text, reason text, who text) RETURNS bigint
 --   Defined in V4, V5.
-
--- inbox_dead(consumer text DEFAULT NULL::text, error_like text DEFAULT NULL::text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100) RETURNS TABLE(id bigint, consumer_name text, idempotency_key text, message_id text, reason text, attempts integer, first_dead_at timestamptz, last_dead_at timestamptz, published_at timestamptz, payload_bytes integer, attributes json, applied boolean, replay_requested_at timestamptz)
---   Defined in V5.
 
 -- inbox_discard(ids bigint[], reason text) RETURNS bigint
 --   Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key.
 --   Skips a message whose call is in flight.
 --   Defined in V4, V6, V15.
-
--- inbox_discard_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
---   Defined in V5.
 
 -- inbox_doubt_copies(its_consumer text, keys text[], are_fresh boolean) RETURNS bigint
 --   After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again
@@ -1099,9 +1080,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns the event id in a stored message's attribute outbox_id, or NULL if there is none.
 --   Defined in V20, V28.
 
--- inbox_find(topic text, source text, its_consumer text, ids text) RETURNS TABLE(id bigint, name text)
---   An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. Reads that setting from the
---   database.
 -- inbox_find(topic text, source text, its_consumer text, key_parts text, ids text) RETURNS TABLE(id bigint, name text)
 --   Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A
 --   numeric row id also finds another consumer's message. Entries without a match are returned with a NULL id.
@@ -1120,11 +1098,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Returns whether a stored message's retry is scheduled further ahead than any backoff allows, which means that the clock
 --   was wrong.
 --   Defined in V23.
-
--- inbox_key_is_free(its_consumer text, its_key text) RETURNS boolean
---   Returns whether a message key is absent from the inbox, and reserves the key until the transaction ends. Waits for any
---   transaction that is applying a message with the key.
---   Defined in V2.
 
 -- inbox_key_parts(its_consumer text) RETURNS text
 --   Returns a consumer's recorded setting twinbox.consume.key, or the default if none or several are recorded.
@@ -1160,33 +1133,21 @@ WHERE seen_at > now() - interval '30 seconds';
 -- inbox_note_failure() RETURNS trigger
 --   Defined in V20.
 
--- inbox_note_old_process() RETURNS trigger
---   Defined in V36.
-
 -- inbox_pass_on_doubt() RETURNS trigger
 --   A trigger that marks the events that a handler emits as possible duplicates, if the handler may already have emitted
 --   them before a restore. It fires when a stored message is deleted, just before its handler runs. pubsub_outbox_enqueue
 --   reads the mark from the variable twinbox.doubt.
 --   Defined in V41, V50.
 
--- inbox_read_old_error() RETURNS trigger
---   A trigger that derives waited_at, final_error and partly_done from a stored error's text, because pods of 0.6.0 and
---   earlier do not set these columns. Do not reword the phrases (see ErrorProtocolTest).
---   Defined in V38.
-
 -- inbox_remove_content(ids bigint[]) RETURNS bigint
 --   Removes the payloads, attributes, ordering keys, responses and errors of stored messages, and returns the number of
 --   messages.
 --   Defined in V10.
 
--- inbox_replay(consumer text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 10000, who text DEFAULT NULL::text) RETURNS TABLE(requested bigint, more boolean)
 -- inbox_replay(ids bigint[], reason text) RETURNS bigint
 --   Asks a consumer to apply dead letters again. Skips those whose call is in doubt, and those without a key; see
 --   inbox_assign_key.
 --   Defined in V4, V5, V41, V42, V62.
-
--- inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NULL::text) RETURNS bigint
---   Defined in V5.
 
 -- inbox_replay_kind(error_like text, has_ids boolean) RETURNS text
 --   Returns whether a replay selects its messages by an error that a restore has written, by id, or in another way. The view
@@ -1198,11 +1159,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Saves events from the outbox as stored messages of a consumer, except those that the consumer has already applied or
 --   stored.
 --   Defined in V11, V24.
-
--- inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text) RETURNS bigint
---   Kept for earlier versions of Twinbox, which use it instead of call_doubt. After a restore, turns stored messages without
---   a saved response into dead letters, because a retry could repeat their external calls.
---   Defined in V11.
 
 -- inbox_spell(topic text, source text, its_consumer text, key_parts text, names text[]) RETURNS text[]
 --   Adds the prefix "stored:" to each id of a stored message that could be mistaken for a message key or an event key.
@@ -1251,16 +1207,9 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Counts the events of a topic that are scheduled, waiting to be published, or dead.
 --   Defined in V49.
 
--- outbox_dead(topic text DEFAULT NULL::text, error_like text DEFAULT NULL::text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100) RETURNS TABLE(id uuid, topic_name text, ordering_key text, blocked bigint, dead_at timestamptz, attempts integer, last_error text, created_at timestamptz, payload_bytes integer, attributes jsonb)
---   Defined in V5.
-
 -- outbox_discard(ids uuid[], reason text) RETURNS bigint
 --   Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.
--- outbox_discard(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 1000, who text DEFAULT NULL::text) RETURNS TABLE(discarded bigint, more boolean)
 --   Defined in V4, V5, V47.
-
--- outbox_discard_ids(ids uuid[], reason text, who text DEFAULT NULL::text) RETURNS bigint
---   Defined in V5.
 
 -- outbox_doubt(since timestamptz) RETURNS jsonb
 --   Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which
@@ -1289,11 +1238,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   Finds events by a comma-separated list of ids, event keys or failure group ids. An entry that matches nothing is
 --   returned with a NULL id.
 --   Defined in V20, V28.
-
--- outbox_id_of(topic text, source text, given text) RETURNS uuid
---   Returns an event's id, given either the id or the event key. Returns NULL for an event key that the outbox does not
---   know.
---   Defined in V20.
 
 -- outbox_is_postponed(due_at timestamptz) RETURNS boolean
 --   Returns whether an event's next attempt is further ahead than the longest retry delay, which suggests that the clock was
@@ -1341,11 +1285,6 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_put(topic text, payload text, attributes text, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text) RETURNS uuid
 --   Defined in V1, V5, V10, V17, V47, V54.
 
--- outbox_put_accept_maps() RETURNS void
---   Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an
---   administrator has run sql/upgrade/outbox-put-maps.sql.
---   Defined in V10.
-
 -- outbox_refusal(topic text, payload bytea, attributes jsonb, ordering_key text) RETURNS text
 --   Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of
 --   cloud.google.com/pubsub/quotas.
@@ -1354,11 +1293,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_replay(ids uuid[], reason text) RETURNS bigint
 --   Queues the given events for publishing now, if they are dead or a wrong system clock has put their due time in the
 --   future.
--- outbox_replay(topic text, reason text, error_like text, older_than interval DEFAULT NULL::interval, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(replayed bigint, more boolean, last_due_at timestamptz)
 --   Defined in V4, V5, V23.
-
--- outbox_replay_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS bigint
---   Defined in V5.
 
 -- outbox_report_reuse(event_id uuid, topic text, its_source text, its_key text, its_payload bytea, due_at timestamptz, is_later boolean, is_in_doubt boolean) RETURNS void
 --   Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a
@@ -1368,11 +1303,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- outbox_republish(ids uuid[], reason text) RETURNS bigint
 --   Republishes events that were already published or discarded, under the same id. Skips cancelled events, and those whose
 --   payload was deleted.
--- outbox_republish(topic text, published_from timestamptz, published_until timestamptz, reason text, max_rows integer DEFAULT 100000, per_second integer DEFAULT 500, not_before timestamptz DEFAULT NULL::timestamptz, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint, next_from timestamptz, last_due_at timestamptz)
 --   Defined in V4, V5, V11, V22, V54.
-
--- outbox_republish_ids(ids uuid[], reason text, per_second integer DEFAULT 500, who text DEFAULT NULL::text) RETURNS TABLE(queued bigint, already_queued bigint, without_payload bigint)
---   Defined in V5.
 
 -- outbox_schedule(topic text, payload bytea, attributes json, ordering_key text DEFAULT NULL::text, event_key text DEFAULT NULL::text, source text DEFAULT 'service'::text, due_at timestamptz DEFAULT NULL::timestamptz) RETURNS uuid
 --   Converts the payload and attributes, and calls the main overload of outbox_schedule with the caller's permissions.
@@ -1494,9 +1425,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   `preview` uses it to predict whether `produce` would refuse to start.
 --   Defined in V49.
 
--- produce_watermark_set(topic text, source text, type text, value text, who text, reason text) RETURNS TABLE(old_value text, new_value text, epoch bigint)
---   Defined in V5.
-
 -- pubsub_outbox_empty_queue() RETURNS trigger
 --   Defined in V31.
 
@@ -1609,9 +1537,6 @@ WHERE seen_at > now() - interval '30 seconds';
 --   when the hold began.
 --   Defined in V41.
 
--- twinbox_erase(its_topic text, its_consumer text, ids text[], reason text) RETURNS TABLE(id text, result text)
---   An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. The setting is read from the
---   database instead.
 -- twinbox_erase(its_topic text, its_source text, its_consumer text, key_parts text, ids text[], reason text) RETURNS TABLE(id text, result text)
 --   Removes the payload, attributes, ordering key, response and error text of events or stored messages from every table.
 --   Their ids are kept, so that an erased message is never applied afterwards.
@@ -1704,8 +1629,6 @@ WHERE seen_at > now() - interval '30 seconds';
 
 -- twinbox_repairs(part text, state text, call_state text, has_key boolean) RETURNS TABLE(repairs text, advice text)
 --   Returns the repairs that are safe for a failure, with the usual repair first, and advice on how to choose.
--- twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean) RETURNS TABLE(repairs text, advice text)
---   Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
 --   Defined in V20, V26, V38, V42, V51, V55, V59, V62.
 
 -- twinbox_report_routes(its_process uuid, stopped text[], login text) RETURNS void
@@ -1715,7 +1638,7 @@ WHERE seen_at > now() - interval '30 seconds';
 -- twinbox_request_run(its_job text, its_name text, reason text) RETURNS text
 --   Asks a running service to run produce or reconcile for a topic, a consumer or a query (TOPIC/SOURCE). Returns the names
 --   that it will run for.
---   Defined in V58.
+--   Defined in V58, V63.
 
 -- twinbox_resolve(topic text, source text, its_consumer text, key_parts text, ids text[], read_payloads boolean DEFAULT false) RETURNS TABLE(given text, kind text, value text, event uuid, consumer text, key text, stored bigint, is_known boolean)
 --   Looks up the event or message for each id that an operator has entered. Fails if an id matches unrelated events or

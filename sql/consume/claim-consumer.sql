@@ -1,10 +1,10 @@
 -- Reserves the consumer's name for this subscription, unless another subscription has used it in the last minute.
 -- Also saves the consumer's settings for the command `restore`, which cannot read the consumer's folder.
 -- A process passes NULL for route_version and files_version until it has loaded that folder, so the saved values are kept until then.
-INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, new_seen_at, repeat_call, route_version, files_version, call_changed_at, longest_retention, receives_all)
-VALUES (?, ?, now(), make_interval(secs => CAST(? AS bigint)), ?, ?, now(), make_interval(days => ?), ?)
+INSERT INTO transactional_inbox_consumer AS known (consumer, subscription, repeat_call, route_version, files_version, call_changed_at, longest_retention, receives_all)
+VALUES (?, ?, make_interval(secs => CAST(? AS bigint)), ?, ?, now(), make_interval(days => ?), ?)
 ON CONFLICT ON CONSTRAINT transactional_inbox_consumer_pkey
-DO UPDATE SET subscription = excluded.subscription, seen_at = now(), new_seen_at = now(),
+DO UPDATE SET subscription = excluded.subscription, seen_at = now(),
               returned_at = CASE WHEN known.seen_at < now() - interval '1 minute' THEN now() ELSE known.returned_at END,
               repeat_call = excluded.repeat_call, receives_all = excluded.receives_all,
               longest_retention = greatest(known.longest_retention, excluded.longest_retention),

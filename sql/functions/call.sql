@@ -34,7 +34,7 @@ AS $$ SELECT call_decide('share', ids, reason, ARRAY(SELECT answer FROM unnest(i
 -- due, because the message is already applied, discarded, stored for a retry, or waiting behind an earlier message.
 
 -- The result column "forgotten" means that the external service may no longer remember the idempotency key, so a retry is unsafe.
--- It is also true for a retry with repeat-call=0s, because pods of Twinbox 0.5.0 would otherwise repeat the call.
+-- It is also true for a retry with repeat-call=0s.
 -- The parameter one_suffix is true if at most one step of call.camel.yaml sets the header Idempotency-Key.
 CREATE OR REPLACE FUNCTION call_begin(
   its_consumer text, its_key text, waits_for text, stored boolean, its_route text, one_suffix boolean, repeat_call interval)
@@ -482,14 +482,6 @@ BEGIN
   RETURN changed;
 END
 $$;
-
--- ==== call_settle
--- Retries messages after a restore, once an operator has confirmed that their external calls were never made. The calls keep their idempotency
--- keys. If "waive" is true, now or in an earlier repair, the messages are applied without making the calls.
-
-CREATE OR REPLACE FUNCTION call_settle(ids bigint[], waive boolean, reason text)
-RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
-AS $$ SELECT call_decide(CASE waive WHEN true THEN 'waive' WHEN false THEN 'make-all' END, ids, reason) $$;
 
 -- ==== call_start_over
 -- Restarts calls whose outcome is unknown, with a new idempotency key. All their requests are sent again, even those that have succeeded.

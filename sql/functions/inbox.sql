@@ -53,39 +53,6 @@ AS $$
   FROM assigned
 $$;
 
--- ==== inbox_assign_key
-
-CREATE OR REPLACE FUNCTION inbox_assign_key(id bigint, key text, reason text, who text)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$ SELECT inbox_assign_key(id, key, reason || coalesce(' / ' || who, '')) $$;
-
--- ==== inbox_dead
-
-CREATE OR REPLACE FUNCTION inbox_dead(
-  consumer text DEFAULT NULL, error_like text DEFAULT NULL, older_than interval DEFAULT NULL, max_rows int DEFAULT 100)
-RETURNS TABLE (
-  id bigint, consumer_name text, idempotency_key text, message_id text, reason text, attempts int, first_dead_at timestamptz,
-  last_dead_at timestamptz, published_at timestamptz, payload_bytes int, attributes json, applied boolean, replay_requested_at timestamptz)
-LANGUAGE sql
-STABLE
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT letter.id, letter.consumer, letter.idempotency_key, letter.message_id, letter.reason, letter.attempts, letter.last_dead_at,
-         letter.last_dead_at, letter.published_at, octet_length(letter.payload), letter.attributes, false,
-         CASE WHEN letter.replay THEN letter.last_dead_at END
-  FROM transactional_inbox_dead_letter AS letter
-  JOIN inbox_dead AS dead USING (id)
-  WHERE (inbox_dead.consumer IS NULL OR letter.consumer = inbox_dead.consumer)
-    AND (error_like IS NULL OR letter.reason ILIKE '%' || error_like || '%')
-    AND (older_than IS NULL OR letter.last_dead_at < now() - older_than)
-  ORDER BY letter.last_dead_at, letter.id
-  LIMIT max_rows
-$$;
-
 -- ==== inbox_discard
 -- Discards stored messages, so that they are never applied and no longer hold back later messages of their ordering key. Skips a message whose
 -- call is in flight.
@@ -124,15 +91,6 @@ AS $$
   SELECT twinbox_audit_add('inbox_discard', reason, array_agg(CAST(id AS text)))
   FROM discarded
 $$;
-
--- ==== inbox_discard_ids
-
-CREATE OR REPLACE FUNCTION inbox_discard_ids(ids bigint[], reason text, who text DEFAULT NULL)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$ SELECT inbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_doubt_copies
 -- After an outbox restore, turns stored messages without an event_key into dead letters. Their events may be emitted again with new ids, and would
@@ -280,19 +238,6 @@ IMMUTABLE
 RETURN twinbox_uuid(split_part(split_part(replace(CAST(attributes AS text), '"outbox_id" :', '"outbox_id":'), '"outbox_id":', 2), '"', 2));
 
 -- ==== inbox_find
--- An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. Reads that setting from the database.
-
-CREATE OR REPLACE FUNCTION inbox_find(topic text, source text, its_consumer text, ids text)
-RETURNS TABLE (id bigint, name text)
-LANGUAGE sql
-STABLE
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT * FROM inbox_find(topic, source, its_consumer, inbox_key_parts(its_consumer), ids)
-$$;
-
--- ==== inbox_find
 -- Finds a consumer's stored messages from a comma-separated list of ids, which may include ids of groups of failures. A numeric row id also
 -- finds another consumer's message. Entries without a match are returned with a NULL id.
 
@@ -350,31 +295,6 @@ RETURNS boolean
 LANGUAGE sql
 STABLE
 RETURN due_at > now() + interval '70 minutes' AND due_at < 'infinity';
-
--- ==== inbox_key_is_free
--- Returns whether a message key is absent from the inbox, and reserves the key until the transaction ends. Waits for any transaction that is
--- applying a message with the key.
-
-CREATE OR REPLACE FUNCTION inbox_key_is_free(its_consumer text, its_key text)
-RETURNS boolean
-LANGUAGE plpgsql
-SET search_path FROM CURRENT
-SECURITY DEFINER
-AS $$
--- Test whether the message key is free by inserting and deleting it. A SELECT would miss another transaction's uncommitted insert.
-BEGIN
-  INSERT INTO transactional_inbox (consumer, idempotency_key)
-  VALUES (its_consumer, its_key)
-  ON CONFLICT ON CONSTRAINT transactional_inbox_pkey DO NOTHING;
-  IF NOT FOUND THEN
-    RETURN false;
-  END IF;
-  DELETE FROM transactional_inbox
-  WHERE consumer = its_consumer
-    AND idempotency_key = its_key;
-  RETURN true;
-END
-$$;
 
 -- ==== inbox_key_parts
 -- Returns a consumer's recorded setting twinbox.consume.key, or the default if none or several are recorded.
@@ -556,18 +476,6 @@ BEGIN
 END
 $$;
 
--- ==== inbox_note_old_process
-
-CREATE OR REPLACE FUNCTION inbox_note_old_process()
-RETURNS trigger
-LANGUAGE plpgsql
-AS $$
-BEGIN
-  new.old_seen_at := new.seen_at;
-  RETURN new;
-END
-$$;
-
 -- ==== inbox_pass_on_doubt
 -- A trigger that marks the events that a handler emits as possible duplicates, if the handler may already have emitted them before a restore.
 -- It fires when a stored message is deleted, just before its handler runs. pubsub_outbox_enqueue reads the mark from the variable twinbox.doubt.
@@ -607,31 +515,6 @@ BEGIN
 END
 $$;
 
--- ==== inbox_read_old_error
--- A trigger that derives waited_at, final_error and partly_done from a stored error's text, because pods of 0.6.0 and earlier do not set these
--- columns. Do not reword the phrases (see ErrorProtocolTest).
-
-CREATE OR REPLACE FUNCTION inbox_read_old_error()
-RETURNS trigger
-LANGUAGE plpgsql
-SET search_path FROM CURRENT
-AS $$
-BEGIN
-  IF new.reason LIKE '%Waiting for a lock that another transaction holds' THEN
-    new.waited_at := new.last_dead_at;
-  END IF;
-  IF new.reason LIKE '%with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made' THEN
-    UPDATE transactional_inbox_call SET final_error = new.reason
-    WHERE consumer = new.consumer AND idempotency_key = new.idempotency_key AND final_error IS NULL;
-  END IF;
-  IF new.reason LIKE ANY ('{%An earlier request has succeeded. %,%. An earlier request of this call has succeeded. %}') THEN
-    UPDATE transactional_inbox_call SET partly_done = true
-    WHERE consumer = new.consumer AND idempotency_key = new.idempotency_key AND open_calls > 0;
-  END IF;
-  RETURN new;
-END
-$$;
-
 -- ==== inbox_remove_content
 -- Removes the payloads, attributes, ordering keys, responses and errors of stored messages, and returns the number of messages.
 
@@ -660,32 +543,6 @@ $$;
 CREATE OR REPLACE FUNCTION inbox_replay(ids bigint[], reason text)
 RETURNS bigint LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
 AS $$ SELECT call_decide('replay:id', ids, reason) $$;
-
--- ==== inbox_replay
-
-CREATE OR REPLACE FUNCTION inbox_replay(
-  consumer text, reason text, error_like text, older_than interval DEFAULT NULL, max_rows int DEFAULT 10000, who text DEFAULT NULL)
-RETURNS TABLE (requested bigint, more boolean) LANGUAGE sql SECURITY DEFINER SET search_path FROM CURRENT
-AS $$
-  SELECT call_decide(change, ids[:max_rows], reason || coalesce(' / ' || who, '')), cardinality(ids) > max_rows
-  FROM inbox_replay_kind(error_like, false) AS change,
-       -- Leave out the dead letters that may not be replayed. Otherwise the result `more` could stay true forever, and a caller that loops
-       -- on it would never stop.
-       LATERAL (SELECT ARRAY(SELECT id
-                             FROM inbox_dead(consumer, error_like, older_than, NULL) AS dead
-                             WHERE replay_requested_at IS NULL
-                               AND (SELECT allows && ARRAY[change, 'replay'] FROM inbox_call WHERE id = dead.id)
-                             LIMIT max_rows + 1) OFFSET 0) AS chosen (ids)
-$$;
-
--- ==== inbox_replay_ids
-
-CREATE OR REPLACE FUNCTION inbox_replay_ids(ids bigint[], reason text, who text DEFAULT NULL)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$ SELECT inbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== inbox_replay_kind
 -- Returns whether a replay selects its messages by an error that a restore has written, by id, or in another way. The view call_rule uses this to
@@ -744,53 +601,6 @@ AS $$
   )
   SELECT twinbox_audit_add('inbox_restore', reason, array_agg(name))
   FROM stored
-$$;
-
--- ==== inbox_restore_calls
--- Kept for earlier versions of Twinbox, which use it instead of call_doubt. After a restore, turns stored messages without a saved response into
--- dead letters, because a retry could repeat their external calls.
-
-CREATE OR REPLACE FUNCTION inbox_restore_calls(its_consumer text, backup timestamptz, with_outbox boolean, repeat_call interval, reason text)
-RETURNS bigint
-LANGUAGE sql
-SET search_path FROM CURRENT
-SECURITY DEFINER
-AS $$
-  WITH doubted AS (
-    INSERT INTO transactional_inbox_call AS c (consumer, idempotency_key, called_at)
-    -- Record the earliest time at which the call may have been made. If the outbox was also restored, use the time of the backup, because the event
-    -- may have been emitted again with a later timestamp.
-    SELECT consumer, key, CASE WHEN with_outbox THEN backup ELSE greatest(backup, published_at) END
-    FROM inbox_message
-    WHERE consumer = its_consumer
-      AND key IS NOT NULL
-      AND state NOT IN ('discarded', 'applied')
-      AND call_state IS DISTINCT FROM 'carried out'
-    ON CONFLICT ON CONSTRAINT transactional_inbox_call_pkey
-    DO UPDATE SET called_at = CASE WHEN c.open_calls = 0 THEN excluded.called_at ELSE least(c.called_at, excluded.called_at) END,
-                  open_calls = greatest(c.open_calls, 1)
-    RETURNING idempotency_key, called_at
-  ),
-  dead AS (
-    UPDATE transactional_inbox_dead_letter AS l
-    SET due_at = 'infinity',
-        replay = false,
-        last_dead_at = now(),
-        reason = CASE
-                   WHEN l.reason LIKE 'Restored. The call %' THEN l.reason
-                   -- Ask the operator to check a dead letter's call at the external service. After the backup, somebody may have discarded the
-                   -- message, or made its call with a new idempotency key.
-                   WHEN l.due_at = 'infinity' THEN 'Restored. The call may have been made: look at the service. Before that: ' || l.reason
-                   WHEN d.called_at < now() - repeat_call THEN 'Restored. The call may have been made: look at the service'
-                   ELSE 'Restored. The call is recent, so it can be repeated with its key'
-                 END
-    FROM doubted AS d
-    WHERE l.consumer = its_consumer
-      AND l.dead_letter_key = 'key:' || d.idempotency_key
-    RETURNING l.idempotency_key
-  )
-  SELECT twinbox_audit_add('inbox_restore_calls', reason, array_agg(idempotency_key))
-  FROM dead
 $$;
 
 -- ==== inbox_spell

@@ -18,7 +18,7 @@ RETURN (SELECT outbox_doubt(min(backup))
 -- ==== outbox_attributes
 -- Returns the attributes to publish, which leaves out those whose value is null.
 
--- Calling outbox_put_accept_maps replaces this function with a variant. A migration must preserve that variant where it is installed.
+-- A database that has the domain outbox_topic has a variant of this function (see V10). A migration must preserve that variant.
 CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
 RETURNS jsonb
 LANGUAGE sql
@@ -101,48 +101,6 @@ AS $$
   SELECT (SELECT count(*) FROM pubsub_outbox_scheduled WHERE topic_name = topic) + (SELECT count(*) FROM pubsub_outbox_queue WHERE topic_name = topic)
 $$;
 
--- ==== outbox_dead
-
-CREATE OR REPLACE FUNCTION outbox_dead(
-  topic text DEFAULT NULL, error_like text DEFAULT NULL, older_than interval DEFAULT NULL, max_rows int DEFAULT 100)
-RETURNS TABLE (
-  id uuid, topic_name text, ordering_key text, blocked bigint, dead_at timestamptz, attempts int, last_error text, created_at timestamptz,
-  payload_bytes int, attributes jsonb)
-LANGUAGE sql
-STABLE
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT event.id, dead.topic_name, dead.ordering_key,
-         (SELECT count(*)
-          FROM pubsub_outbox_queue AS later
-          WHERE later.topic_name = dead.topic_name
-            AND later.ordering_key = dead.ordering_key
-            AND later.seq > dead.seq),
-         event.created_at, dead.attempts, dead.last_error, event.created_at, octet_length(event.payload), event.attributes
-  FROM pubsub_outbox_queue AS dead
-  JOIN pubsub_outbox AS event USING (seq)
-  WHERE dead.due_at = 'infinity'
-    AND (topic IS NULL OR dead.topic_name = topic)
-    AND (error_like IS NULL OR dead.last_error ILIKE '%' || error_like || '%')
-    AND (older_than IS NULL OR event.created_at < now() - older_than)
-  ORDER BY dead.seq
-  LIMIT max_rows
-$$;
-
--- ==== outbox_discard
-
-CREATE OR REPLACE FUNCTION outbox_discard(
-  topic text, reason text, error_like text, older_than interval DEFAULT NULL, max_rows int DEFAULT 1000, who text DEFAULT NULL)
-RETURNS TABLE (discarded bigint, more boolean)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT outbox_discard_ids(ids[:max_rows], reason, who), cardinality(ids) > max_rows
-  FROM (SELECT ARRAY(SELECT id FROM outbox_dead(topic, error_like, older_than, max_rows + 1)) AS ids) AS dead
-$$;
-
 -- ==== outbox_discard
 -- Discards unpublished events, including dead and scheduled ones. Emitting a discarded event again does not publish it.
 
@@ -175,15 +133,6 @@ BEGIN
   RETURN twinbox_audit_add('outbox_discard', reason, discarded);
 END
 $$;
-
--- ==== outbox_discard_ids
-
-CREATE OR REPLACE FUNCTION outbox_discard_ids(ids uuid[], reason text, who text DEFAULT NULL)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$ SELECT outbox_discard(ids, reason || coalesce(' / ' || who, '')) $$;
 
 -- ==== outbox_doubt
 -- Builds the attribute outbox_doubt, which marks an event as a possible duplicate. Its value is the earliest time at which the original may have
@@ -309,22 +258,6 @@ AS $$
   SELECT DISTINCT event, coalesce(CAST(event AS text), given)
   FROM (SELECT *, count(event) OVER (PARTITION BY given) AS found FROM named) AS each
   WHERE event IS NOT NULL OR found = 0
-$$;
-
--- ==== outbox_id_of
--- Returns an event's id, given either the id or the event key. Returns NULL for an event key that the outbox does not know.
-
-CREATE OR REPLACE FUNCTION outbox_id_of(topic text, source text, given text)
-RETURNS uuid
-LANGUAGE sql
-STABLE
-AS $$
-  SELECT coalesce(
-    (SELECT candidate
-     FROM unnest(ARRAY[twinbox_uuid(given), outbox_event_id(topic, source, given), outbox_event_id(topic, 'service', given)]) AS candidate
-     WHERE EXISTS (SELECT FROM pubsub_outbox WHERE id = candidate) OR EXISTS (SELECT FROM pubsub_outbox_done WHERE id = candidate)
-     LIMIT 1),
-    twinbox_uuid(given))
 $$;
 
 -- ==== outbox_is_postponed
@@ -465,7 +398,7 @@ $$;
 -- ==== outbox_put
 
 -- Overloads of outbox_put for other argument types. They run with the caller's permissions. A jsonb payload loses its key order and spaces. A
--- migration must not recreate these overloads in a database where the user has replaced them by running outbox_put_accept_maps.
+-- migration must not recreate these overloads in a database that has the domain outbox_topic, because it has others instead (see V10).
 DO $$
 DECLARE
   payload    text;
@@ -551,59 +484,6 @@ AS $$
   SELECT outbox_put(topic, convert_to(payload, 'UTF8'), attributes, ordering_key, event_key, source)
 $$;
 
--- ==== outbox_put_accept_maps
--- Replaces some overloads of outbox_put, so that drivers can pass a map as attributes. Acts only once, and only after an administrator has run
--- sql/upgrade/outbox-put-maps.sql.
-
--- Declare "attributes" as refcursor, because drivers refuse to send a map if any overload of outbox_put declares it as text. Strings still work
--- through an implicit cast. That cast is harmless, as refcursor is text internally, has no operators, and shares jsonb's type category.
--- Declare "topic" with a domain type, so that PostgreSQL ranks these overloads below those with jsonb attributes.
-CREATE OR REPLACE FUNCTION outbox_put_accept_maps()
-RETURNS void
-LANGUAGE plpgsql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $body$
-DECLARE
-  payload    text;
-  attributes text;
-BEGIN
-  IF to_regtype('outbox_topic') IS NOT NULL
-     OR (SELECT count(*)
-         FROM pg_cast
-         WHERE castsource = ANY (CAST('{text, varchar, bpchar}' AS regtype[]))
-           AND casttarget = CAST('refcursor' AS regtype)
-           AND castcontext = 'i') < 3 THEN
-    RETURN;
-  END IF;
-  CREATE DOMAIN outbox_topic AS text;
-  FOREACH payload IN ARRAY ARRAY['text', 'bytea', 'json', 'jsonb'] LOOP
-    EXECUTE format('DROP FUNCTION outbox_put(text, %1$s, text, text, text, text), outbox_put(text, %1$s, json, text, text, text)', payload);
-    FOREACH attributes IN ARRAY ARRAY['refcursor', 'json'] LOOP
-      EXECUTE format(
-        'CREATE FUNCTION outbox_put(
-           topic outbox_topic, payload %1$s, attributes %2$s, ordering_key text DEFAULT NULL, event_key text DEFAULT NULL,
-           source text DEFAULT ''service'')
-         RETURNS uuid
-         LANGUAGE sql
-         RETURN outbox_put(CAST(topic AS text), payload, CAST(CAST(attributes AS text) AS jsonb), ordering_key, event_key, source);
-         GRANT EXECUTE ON FUNCTION outbox_put(outbox_topic, %1$s, %2$s, text, text, text) TO PUBLIC',
-        payload, attributes);
-    END LOOP;
-  END LOOP;
-  -- Unwrap attributes that arrive as a JSON string, because some drivers (postgres.js, asyncpg with a codec) encode every value for jsonb.
-  CREATE OR REPLACE FUNCTION outbox_attributes(attributes jsonb)
-  RETURNS jsonb
-  LANGUAGE sql
-  IMMUTABLE
-  PARALLEL SAFE
-  AS $$
-    SELECT coalesce(nullif(jsonb_strip_nulls(
-      CASE WHEN jsonb_typeof(attributes) = 'string' THEN CAST(attributes #>> '{}' AS jsonb) ELSE attributes END), 'null'), '{}')
-  $$;
-END
-$body$;
-
 -- ==== outbox_refusal
 -- Returns why Pub/Sub would reject an event, or NULL if the event is valid. The limits are those of cloud.google.com/pubsub/quotas.
 
@@ -667,20 +547,6 @@ END
 $$;
 
 -- ==== outbox_replay
-
-CREATE OR REPLACE FUNCTION outbox_replay(
-  topic text, reason text, error_like text, older_than interval DEFAULT NULL, max_rows int DEFAULT 100000, per_second int DEFAULT 500,
-  not_before timestamptz DEFAULT NULL, who text DEFAULT NULL)
-RETURNS TABLE (replayed bigint, more boolean, last_due_at timestamptz)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT outbox_replay_ids(ids[:max_rows], reason, who => who), cardinality(ids) > max_rows, now()
-  FROM (SELECT ARRAY(SELECT id FROM outbox_dead(topic, error_like, older_than, max_rows + 1)) AS ids) AS dead
-$$;
-
--- ==== outbox_replay
 -- Queues the given events for publishing now, if they are dead or a wrong system clock has put their due time in the future.
 
 CREATE OR REPLACE FUNCTION outbox_replay(ids uuid[], reason text)
@@ -709,15 +575,6 @@ BEGIN
 END
 $$;
 
--- ==== outbox_replay_ids
-
-CREATE OR REPLACE FUNCTION outbox_replay_ids(ids uuid[], reason text, per_second int DEFAULT 500, who text DEFAULT NULL)
-RETURNS bigint
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$ SELECT outbox_replay(ids, reason || coalesce(' / ' || who, '')) $$;
-
 -- ==== outbox_report_reuse
 -- Warns that a new event is ignored because its event key has already been used. Exact duplicates from a retry or a database restore are expected,
 -- and cause no warning.
@@ -740,33 +597,6 @@ BEGIN
     PERFORM outbox_compare_payload(event_id, topic, its_source, its_key, its_payload);
   END IF;
 END
-$$;
-
--- ==== outbox_republish
-
-CREATE OR REPLACE FUNCTION outbox_republish(
-  topic text, published_from timestamptz, published_until timestamptz, reason text, max_rows int DEFAULT 100000,
-  per_second int DEFAULT 500, not_before timestamptz DEFAULT NULL, who text DEFAULT NULL)
-RETURNS TABLE (queued bigint, already_queued bigint, without_payload bigint, next_from timestamptz, last_due_at timestamptz)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  -- Events that were published in one batch have the same done_at, so WITH TIES keeps them on the same page.
-  WITH published AS (
-    SELECT id, done_at
-    FROM pubsub_outbox_done
-    WHERE topic_name = topic
-      AND message_id IS NOT NULL
-      AND done_at >= published_from
-      AND done_at < published_until
-    ORDER BY done_at
-    FETCH FIRST max_rows ROWS WITH TIES
-  )
-  SELECT again.*,
-         (SELECT max(done_at) + interval '1 microsecond' FROM published HAVING count(*) >= max_rows),
-         now()
-  FROM outbox_republish_ids(ARRAY(SELECT id FROM published), reason, who => who) AS again
 $$;
 
 -- ==== outbox_republish
@@ -811,19 +641,6 @@ BEGIN
   SELECT array_agg(CAST(id AS text)) INTO republished FROM event;
   RETURN twinbox_audit_add('outbox_republish', reason, republished);
 END
-$$;
-
--- ==== outbox_republish_ids
-
-CREATE OR REPLACE FUNCTION outbox_republish_ids(ids uuid[], reason text, per_second int DEFAULT 500, who text DEFAULT NULL)
-RETURNS TABLE (queued bigint, already_queued bigint, without_payload bigint)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT queued, kept - queued, cardinality(ids) - kept
-  FROM (SELECT count(*) AS kept FROM pubsub_outbox WHERE id = ANY (ids)) AS event,
-       outbox_republish(ids, reason || coalesce(' / ' || who, '')) AS queued
 $$;
 
 -- ==== outbox_schedule

@@ -371,7 +371,7 @@ AS $$
 
   WITH other AS (
     SELECT value AS name,
-           -- The other topic's BigQuery tables may be unknown, because versions up to 0.6.0 did not record them.
+           -- The other topic's BigQuery tables may be unknown, if it has not run since V39 began to record them.
            -- Tables that were recorded for another source say nothing about this source.
            EXISTS (
              SELECT FROM produce_table
@@ -426,17 +426,4 @@ BEGIN
   RAISE SQLSTATE 'TWUND';
 EXCEPTION WHEN SQLSTATE 'TWUND' THEN
 END
-$$;
-
--- ==== produce_watermark_set
-
-CREATE OR REPLACE FUNCTION produce_watermark_set(topic text, source text, type text, value text, who text, reason text)
-RETURNS TABLE (old_value text, new_value text, epoch bigint)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  SELECT old.value, to_char(new AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), old.epoch
-  FROM produce_set_watermark(topic, source, CAST(value AS timestamptz), reason || coalesce(' / ' || who, '')) AS new
-  LEFT JOIN produce_watermark_status AS old ON old.topic_name = topic AND old.source = produce_watermark_set.source
 $$;

@@ -340,26 +340,6 @@ BEGIN
 END
 $$;
 
--- ==== twinbox_erase
--- An overload for Twinbox 0.5.0, which does not pass the setting twinbox.consume.key. The setting is read from the database instead.
-
-CREATE OR REPLACE FUNCTION twinbox_erase(its_topic text, its_consumer text, ids text[], reason text)
-RETURNS TABLE (id text, result text)
-LANGUAGE sql
-SECURITY DEFINER
-SET search_path FROM CURRENT
-AS $$
-  -- Label the numeric message keys that Twinbox 0.5.0 passes, so that they are not mistaken for ids of stored messages.
-  WITH added AS (
-    SELECT key
-    FROM inbox_messages_of(its_consumer, inbox_key_parts(its_consumer), ARRAY(SELECT twinbox_uuid(unnest(ids))))
-    WHERE key ~ '^[0-9]+$'
-  )
-  SELECT *
-  FROM twinbox_erase(its_topic, '', its_consumer, inbox_key_parts(its_consumer),
-                     ARRAY(SELECT CASE WHEN given IN (TABLE added) THEN 'key:' || given ELSE given END FROM unnest(ids) AS given), reason)
-$$;
-
 -- ==== twinbox_erase_one
 -- Does the work of twinbox_erase for a single id. Returns a summary for the operator, and the erased ids for the audit trail.
 
@@ -927,20 +907,6 @@ AS $$
   LIMIT 1
 $$;
 
--- ==== twinbox_repairs
--- Returns the repairs that are safe for a failed event or message, given the state of its call to the external service.
-
--- Only pods of 0.7.0 call this overload of twinbox_repairs.
-CREATE OR REPLACE FUNCTION twinbox_repairs(part text, state text, call_state text, has_key boolean, at_most_once boolean, partly_done boolean)
-RETURNS TABLE (repairs text, advice text)
-LANGUAGE sql
-STABLE
-SET search_path FROM CURRENT
-AS $$
-  SELECT * FROM twinbox_repairs(part, state, concat_ws(', ', call_state, CASE WHEN call_state = 'unknown' AND partly_done THEN 'partly done' END,
-                                                       CASE WHEN call_state = 'unknown' AND at_most_once THEN 'at most once' END), has_key)
-$$;
-
 -- ==== twinbox_report_routes
 -- Records which routes of a process somebody has stopped through JMX, and adds each change to the audit trail.
 
@@ -989,7 +955,7 @@ BEGIN
   ELSIF names = '{}' THEN
     RAISE EXCEPTION 'No running service would run % for %. %', its_job, its_name,
       coalesce('It runs that for ' || (SELECT string_agg(name, ', ' ORDER BY name) FROM twinbox_served WHERE job = its_job) || '.',
-               format('Start twinbox serve of version 0.10.0 or newer, and check its --without. Without serve, use the command %s.', its_job));
+               format('Start twinbox serve, and check its --without. Without serve, use the command %s.', its_job));
   ELSIF its_job = 'produce' AND cardinality(names || others) > 1 THEN
     RAISE EXCEPTION 'The topic has several queries. Add --name=%.', array_to_string(names, ' or --name=') USING ERRCODE = 'invalid_parameter_value';
   ELSIF paused IS NOT NULL THEN

@@ -109,7 +109,7 @@ WHERE discarded_at IS NULL
 CREATE OR REPLACE VIEW inbox_failing AS
 SELECT consumer, idempotency_key AS key, attempts, last_error, last_failed_at
 FROM transactional_inbox_failure AS f
--- Only older Twinbox versions record failures in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
+-- Only an upgraded database has rows in this table. Ignore old rows, because their messages may have expired in Pub/Sub.
 WHERE last_failed_at > now() - interval '1 hour'
   AND NOT EXISTS (
     SELECT
@@ -181,6 +181,7 @@ WHERE schedule <> ''
 
 -- ==== produce_watermark_status
 
+-- Twinbox does not read this view. It cannot be dropped while a rollback may run an R__roles.sql that requires it.
 CREATE OR REPLACE VIEW produce_watermark_status AS
 SELECT w.topic_name,
        w.source,
@@ -222,6 +223,7 @@ WHERE w.backfill = '';
 -- ==== pubsub_outbox_backlog
 -- Events that are not published yet, counted by topic.
 
+-- Twinbox does not read this view. It cannot be dropped while a rollback may run an R__roles.sql that requires it.
 CREATE OR REPLACE VIEW pubsub_outbox_backlog AS
 SELECT topic_name,
        count(*) FILTER (WHERE due_at <= now()) AS due,
@@ -254,7 +256,7 @@ SELECT id,
        done.done_at,
        done.message_id,
        done.discard_reason,
-       -- The remaining columns keep queries that were written for Twinbox's first version working. lock_id and locked_at are no longer used.
+       -- lock_id, locked_at and discarded_by are always NULL. Removing a column would mean dropping the view, with users' grants and views on it.
        CAST(NULL AS text) AS lock_id,
        CAST(NULL AS timestamptz) AS locked_at,
        queue.due_at AS next_retry_at,
@@ -285,7 +287,7 @@ WHERE may_be_open AND accepted_at IS NULL AND (result = 'different' OR result = 
                          -- If the totals are empty despite events, only a nightly run counts, because it raises an alarm of its own.
                          OR CASE name WHEN '' THEN is_excused ELSE result = 'nothing compared' AND (is_excused OR scheduled AND NOT is_excused) END)
                     AND unsettled = 0 AND since <= greatest(d.since, origin)
-                    -- Earlier versions do not know all faults of events, so their results do not resolve them.
+                    -- A stored result without is_excused has not looked for all faults of events, so it does not resolve them.
                     AND CASE name WHEN '' THEN is_excused IS NOT NULL ELSE until >= d.until END
                   OFFSET 0);
 
@@ -351,7 +353,7 @@ FROM (SELECT 'consume', consumer, greatest(seen_at, (SELECT max(seen_at) FROM tw
       WHERE consumer <> ''
       UNION ALL
       SELECT 'produce', topic || '/' || source, greatest(max(seen_at), (SELECT max(started_at) FROM produce_run WHERE (topic_name, source) = (topic, known.source))),
-             -- Only a maintain process reports a query every minute. One of 0.9.0 does not set is_watched, but may expect the query's nightly reconcile.
+             -- Only a maintain process reports a query every minute. A row from before is_watched existed counts if the query has a nightly reconcile.
              (max(seen_at) < now() - interval '5 minutes') IS TRUE
                AND (bool_or(is_watched) OR EXISTS (SELECT FROM reconcile_pair WHERE consumer = topic || '/' || source AND scheduled_since IS NOT NULL)), false
       FROM (SELECT name, source, seen_at, is_watched FROM twinbox_tick WHERE job = 'produce'
@@ -370,11 +372,7 @@ SELECT part, name, paused_at, who, reason,
        (SELECT string_agg(process, ', ' ORDER BY process)
         FROM (SELECT process || CASE WHEN seen_at < now() - interval '15 seconds' THEN ' (does not respond)' ELSE '' END
               FROM twinbox_process AS r
-              WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id AND seen_at > now() - interval '1 minute'
-              UNION ALL
-              SELECT 'a process of 0.5.0 or earlier, which cannot be paused'
-              FROM transactional_inbox_consumer
-              WHERE p.part = 'consume' AND consumer = p.name AND old_seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
+              WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id AND seen_at > now() - interval '1 minute') AS running (process)) AS still_running,
        (SELECT count(*) FROM twinbox_process AS r
         WHERE (r.part, r.name) = (p.part, p.name) AND r.confirmed IS DISTINCT FROM p.id
           AND seen_at > now() - interval '1 minute' AND seen_at < now() - interval '15 seconds') AS not_responding

@@ -4,7 +4,7 @@
 -- schema may have a new name. Roles belong to the server, so an administrator creates them (sql/roles/create-roles.sql). Other processes
 -- repeat it when they start and find a role without its permissions.
 --
--- Functions were last changed in V62. A generated migration updates this line, so that Flyway sets their search paths again.
+-- Functions were last changed in V63. A generated migration updates this line, so that Flyway sets their search paths again.
 
 -- Some functions run with their owner's permissions, so that a caller of outbox_put needs no permission on a table, and an operator cannot
 -- bypass the audit trail. pg_temp comes last in the search path, so that a caller's temporary table cannot replace a Twinbox table.
@@ -28,24 +28,21 @@ BEGIN
              WHEN p.proname IN ('produce_refuse_copies', 'produce_refuse_early_start', 'produce_record_preview', 'produce_try_names') THEN 'twinbox_produce, twinbox_maintain'
              WHEN p.proname = 'twinbox_check_database' THEN 'twinbox_consume, twinbox_dispatch, twinbox_maintain'
              WHEN p.proname IN ('inbox_doubt_copies', 'call_doubt') THEN 'twinbox_consume, twinbox_maintain'
-             WHEN p.proname IN ('inbox_key_is_free', 'inbox_analyze') THEN 'twinbox_consume'
-             -- Include the role twinbox_operate if it exists. The first version of Twinbox had this role for operators.
-             ELSE concat_ws(', ', 'twinbox_maintain', to_regrole('twinbox_operate'))
+             WHEN p.proname = 'inbox_analyze' THEN 'twinbox_consume'
+             ELSE 'twinbox_maintain'
            END
     FROM pg_proc AS p
     WHERE p.pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
       AND p.proname IN (
-        'outbox_put', 'pubsub_outbox_enqueue', 'inbox_key_is_free', 'inbox_wake_next', 'inbox_analyze',
+        'outbox_put', 'pubsub_outbox_enqueue', 'inbox_wake_next', 'inbox_analyze',
         'outbox_replay', 'outbox_discard', 'outbox_republish', 'inbox_replay', 'inbox_discard', 'inbox_assign_key',
         'produce_set_watermark', 'produce_clear_rejects', 'produce_accept_changed', 'reconcile_expect', 'reconcile_status', 'twinbox_audit_add', 'call_repeat', 'call_answer',
-        'call_answer_all', 'call_start_over', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_restore_calls', 'inbox_store_history',
+        'call_answer_all', 'call_start_over', 'twinbox_erase', 'inbox_erase_discarded', 'inbox_restore', 'inbox_store_history',
         'twinbox_use_names', 'twinbox_accept_name', 'twinbox_copies', 'produce_recall_names', 'pubsub_outbox_empty_queue',
         'produce_similar_topics', 'produce_record_tables', 'produce_refuse_copies', 'produce_refuse_early_start', 'reconcile_accept', 'reconcile_arrival', 'reconcile_is_quiet',
-        'outbox_dead', 'outbox_replay_ids', 'outbox_discard_ids', 'outbox_republish_ids', 'inbox_dead', 'inbox_replay_ids',
-        'inbox_discard_ids', 'produce_watermark_set', 'inbox_find', 'outbox_find',
-        'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
+        'inbox_find', 'outbox_find', 'twinbox_readings', 'twinbox_resolve', 'inbox_spell', 'reconcile_record', 'reconcile_unapplied',
         'twinbox_pause', 'twinbox_resume', 'twinbox_hold_pause', 'twinbox_has_run',
-        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt', 'call_settle',
+        'twinbox_check_database', 'twinbox_begin_restore', 'twinbox_end_hold', 'inbox_pass_on_doubt', 'inbox_doubt_copies', 'call_doubt',
         'call_decide', 'twinbox_extend_doubt', 'outbox_schedule', 'outbox_cancel', 'outbox_move_due', 'produce_allow', 'produce_record_preview', 'produce_try_names',
         'twinbox_retire', 'twinbox_request_run', 'twinbox_report_routes', 'reconcile_not_received', 'twinbox_spell_keys', 'pubsub_outbox_keep_queued')
   LOOP
@@ -67,8 +64,8 @@ BEGIN
     SELECT oid
     FROM pg_proc
     WHERE pronamespace = CAST(quote_ident(current_schema()) AS regnamespace)
-      AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today', 'outbox_put_accept_maps',
-                      'twinbox_pause_name', 'inbox_read_old_error',
+      AND proname IN ('inbox_take', 'inbox_note_failure', 'twinbox_audit_describe', 'call_begin', 'call_files_changed', 'produce_billed_today',
+                      'twinbox_pause_name',
                       'twinbox_tables', 'twinbox_is_held', 'inbox_doubt_until', 'inbox_doubt_since', 'call_doubt_advice', 'call_doubt_start',
                       'twinbox_repairs', 'inbox_next_step', 'call_settings_changed', 'twinbox_allow_emit')
   LOOP
@@ -128,10 +125,10 @@ BEGIN
 
   -- The role twinbox_maintain needs these tables for retention, operations and metrics.
   GRANT SELECT ON
-    pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, pubsub_outbox_status, pubsub_outbox_backlog, outbox_dead, twinbox_audit,
+    pubsub_outbox, pubsub_outbox_queue, pubsub_outbox_done, pubsub_outbox_status, outbox_dead, twinbox_audit,
     transactional_inbox, transactional_inbox_failure, transactional_inbox_call, transactional_inbox_dead_letter, inbox_dead, inbox_failing,
     inbox_message, inbox_call, twinbox_failure,
-    produce_watermark, produce_watermark_status, produce_run, produce_reject, produce_changed, produce_allowance, pubsub_outbox_scheduled
+    produce_watermark, produce_run, produce_reject, produce_changed, produce_allowance, pubsub_outbox_scheduled
     TO twinbox_maintain;
   GRANT SELECT ON transactional_inbox_consumer, twinbox_name, reconcile_result, reconcile_open TO twinbox_maintain;
   GRANT SELECT, INSERT, UPDATE, DELETE ON twinbox_retention TO twinbox_maintain;
@@ -140,12 +137,10 @@ BEGIN
   GRANT DELETE, UPDATE (payload_hash) ON pubsub_outbox TO twinbox_maintain;
 
   -- The role twinbox_read is for read-only users and tools, such as KEDA. It must not see payloads.
-  GRANT SELECT ON
-    pubsub_outbox_queue, pubsub_outbox_status, pubsub_outbox_backlog, produce_watermark, produce_watermark_status, produce_run, twinbox_audit
-    TO twinbox_read;
-  IF to_regrole('twinbox_operate') IS NOT NULL THEN
-    GRANT SELECT ON produce_watermark_status, pubsub_outbox_queue, transactional_inbox_call, inbox_message, inbox_call, twinbox_request,
-      transactional_inbox_consumer, twinbox_process TO twinbox_operate;
+  GRANT SELECT ON pubsub_outbox_queue, pubsub_outbox_status, produce_watermark, produce_run, twinbox_audit TO twinbox_read;
+  -- The next release may drop these views, and a rollback then runs this file without them.
+  IF to_regclass('pubsub_outbox_backlog') IS NOT NULL THEN
+    GRANT SELECT ON pubsub_outbox_backlog, produce_watermark_status TO twinbox_maintain, twinbox_read;
   END IF;
 END
 $$;

@@ -27,12 +27,3 @@ BEGIN
   END LOOP;
 END
 $$;
-
--- Lets outbox_put accept attributes as a map, if an administrator has opted in with sql/upgrade/outbox-put-maps.sql.
-DO $$
-BEGIN
-  IF to_regproc('outbox_put_accept_maps') IS NOT NULL THEN
-    PERFORM outbox_put_accept_maps();
-  END IF;
-END
-$$;

@@ -136,7 +136,6 @@ class DocumentationTest {
         .toList();
   }
 
-  /** Compares names, because an older upgrade page may have left a pointer with the same name. */
   @Test
   void theIndexListsEveryPage() throws IOException {
     Path index = Path.of("docs/README.md");

@@ -61,11 +61,6 @@ final class PauseWait {
     } else {
       err.println("All processes have confirmed the pause.");
     }
-    if (!pause.get("part").equals("consume")) {
-      err.printf(
-          "If you still run a %s of 0.5.0 or earlier, it ignores the pause, and cannot be seen from here.%n",
-          pause.get("part"));
-    }
     return pause.get(RUNNING) == null;
   }
 }

@@ -73,11 +73,6 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       .R.....R....SS..S.... | inbox-replay --error-like=Restored
       RRRRRRRRRRRR.......RR | inbox-replay --ids=IDS
       RRRRRRRRRRRR.......RR | SELECT inbox_replay(ARRAY[IDS], 'r')
-      RRRRRRRRRRRR.......RR | SELECT inbox_replay_ids(ARRAY[IDS], 'r')
-      R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', NULL)
-      R.RRRRRRRRRR.......RR | SELECT inbox_replay('charges', 'r', '422')
-      R.R.................. | SELECT inbox_replay('charges', 'r', NULL, max_rows => 2)
-      .......R....SS..S.... | SELECT inbox_replay('charges', 'r', 'call is recent')
       ..AAAAAAAAAAAAAAAAAAA | call-answer --id=EACH --answer=found
       ..AAAAAAAAAAAAAAAAAAA | SELECT call_answer(id, 'found', 'r') FROM unnest(ARRAY[IDS]) AS id
       ....A....A.A..A...... | SELECT call_answer_all(ARRAY[IDS], 'found', 'r')
@@ -93,9 +88,7 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
       .......A....AAAAAAA.. | call-settle --made=DIR/all.csv
       ............MMM...W.. | call-settle --made=DIR/none.csv --others=make
       ............MMMM..W.. | call-settle --made=DIR/none.csv --others=make-all
-      ............MMMM..W.. | SELECT call_settle(ARRAY[IDS], false, 'r')
       ............WWWW..W.. | call-settle --made=DIR/none.csv --others=waive
-      ............WWWW..W.. | SELECT call_settle(ARRAY[IDS], true, 'r')
       .W................... | SELECT inbox_store_history('charges', jsonb_agg(to_jsonb(e)), 'r') FROM (SELECT key, message_id, '' AS payload, json '{}' AS attributes, true AS waived FROM inbox_message) AS e
       DDDDDDD.DDDDDDDDDDDDD | inbox-discard --ids=IDS
       """)
@@ -260,11 +253,9 @@ class CallDecisionsTest extends HeldDatabaseTestBase {
             "call_files_changed",
             "call_prevent",
             "call_settings_changed",
-            "inbox_read_old_error",
-            // These functions may change call records directly, because they only record that a
+            // This function may change call records directly, because it only records that a
             // call may have been made before a database restore.
             "call_doubt",
-            "inbox_restore_calls",
             // These SQL functions need no safety check by call_decide. They only touch calls that
             // have never been attempted, or will not be attempted again.
             "inbox_store_history",

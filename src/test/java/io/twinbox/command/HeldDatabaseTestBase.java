@@ -29,7 +29,7 @@ abstract class HeldDatabaseTestBase extends CommandTestBase {
 
   void consumer(String name, String topic) {
     jdbc.update(
-        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at, new_seen_at) VALUES (?, 's', NULL, now())",
+        "INSERT INTO transactional_inbox_consumer (consumer, subscription, began_at) VALUES (?, 's', NULL)",
         name);
     jdbc.update(
         "INSERT INTO twinbox_name VALUES ('topic.name', ?, ?), ('twinbox.consume.key', ?, 'attributes.outbox_id')",

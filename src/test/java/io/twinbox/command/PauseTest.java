@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.pubsub.v1.Subscription;
 import io.twinbox.command.recover.InboxCopy;
 import io.twinbox.database.Pause;
-import io.twinbox.database.SqlResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,24 +84,15 @@ class PauseTest extends CommandTestBase {
   }
 
   @Test
-  void thePauseCommandWarnsThatProcessesOfOldVersionsIgnoreThePause() throws IOException {
-    jdbc.execute("INSERT INTO transactional_inbox_consumer VALUES ('ledger', 's')");
-    jdbc.update(
-        SqlResources.read("sql/consume/claim-consumer.sql"),
-        "ledger",
-        "s",
-        null,
-        null,
-        null,
-        7,
-        true);
+  void theOverviewAndTheStatusShowEachPause() throws IOException {
+    jdbc.execute(
+        "INSERT INTO twinbox_process (id, part, name, process) VALUES (gen_random_uuid(), 'consume', 'ledger', 'pod-1')");
 
     assertThat(pauseWithoutWaiting()).isEqualTo(4);
-    assertThat(err.toString()).contains("still running: a process of 0.5.0 or earlier");
+    assertThat(err.toString()).contains("still running: pod-1");
     assertThat(run("inbox-history", "--reason=new")).isOne();
-    assertThat(err.toString()).contains("paused, but still running: a process of 0.5.0");
+    assertThat(err.toString()).contains("paused, but still running: pod-1");
     repair("pause --part=dispatch --wait");
-    assertThat(err.toString()).contains("dispatch of 0.5.0", "ignores the pause");
 
     String why = "postgres/%s: INC-7".formatted(System.getProperty("user.name"));
     assertThat(rows("overview", "step", "state", "detail"))

@@ -48,23 +48,17 @@ class RestoreCommandTest extends HeldDatabaseTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          unknown, in doubt              | 502, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made
-          unknown, in doubt, partly done | An earlier request has succeeded. The service answered 502
-          """)
+  @CsvSource({"'unknown, in doubt', false", "'unknown, in doubt, partly done', true"})
   void theRestoreCommandSucceedsIfTheBackupHasADeadLetterWithAFailedCall(
-      String state, String error) {
-    jdbc.execute(
-        "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('charges', 'k')");
+      String state, boolean partlyDone) {
     jdbc.update(
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, partly_done) VALUES ('charges', 'k', ?)",
+        partlyDone);
+    jdbc.execute(
         """
         INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts, due_at)
-        VALUES ('charges', 'k', 'm', '', '{}', ?, 1, 'infinity')
-        """,
-        error);
+        VALUES ('charges', 'k', 'm', '', '{}', 'The service answered 502', 1, 'infinity')
+        """);
     // Act as an operator who declares the call never made. A partly done call stays unchanged.
     jdbc.execute("SELECT call_repeat(ARRAY[id], true, 'never made') FROM inbox_message");
 

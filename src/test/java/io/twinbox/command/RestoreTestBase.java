@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -34,7 +33,6 @@ abstract class RestoreTestBase extends CommandTestBase {
   final LocalProvider provider = new LocalProvider(0);
   final List<Charge> charges = new CopyOnWriteArrayList<>();
   final Map<String, Answer> remembered = new ConcurrentHashMap<>();
-  final Set<String> refused = ConcurrentHashMap.newKeySet();
   private final Map<String, Backup> backups = new HashMap<>();
   Instant backup;
   String inboxUrl;
@@ -60,17 +58,14 @@ abstract class RestoreTestBase extends CommandTestBase {
     topicFile(
         "post.sql",
         "INSERT INTO effect (what, response) VALUES (convert_from(:#${body}, 'UTF8'), :#${variable.response})");
-    // The mock provider deduplicates only successful charges, so a refused one can be retried.
     provider.answerWith(
         request ->
-            refused.contains(request.body())
-                ? new Answer(402, "{}")
-                : remembered.computeIfAbsent(
-                    request.key(),
-                    key -> {
-                      charges.add(new Charge(key, request.body()));
-                      return new Answer(201, "charged-" + request.body());
-                    }));
+            remembered.computeIfAbsent(
+                request.key(),
+                key -> {
+                  charges.add(new Charge(key, request.body()));
+                  return new Answer(201, "charged-" + request.body());
+                }));
   }
 
   @AfterEach

@@ -196,11 +196,11 @@ class StuckEventsTest extends CommandTestBase {
     // message has since been applied and deleted.
     assertThat(rows("audit --ids=E-1", "repair", "name")).containsExactly("1 ledger");
 
-    // Simulate how version 0.6.0 records a wait for a lock, which must not count as a failure.
+    // A wait for a lock must not count as a failure.
     jdbc.execute(
         """
         UPDATE transactional_inbox_dead_letter
-        SET failures = 1, due_at = now() + interval '2 seconds', reason = 'handle.camel.yaml:9: Waiting for a lock that another transaction holds'
+        SET failures = 1, due_at = now() + interval '2 seconds', waited_at = last_dead_at
         WHERE id = 3
         """);
     assertThat(rows("outcome --repair=2", "outcome")).containsExactly("applied", "pending");

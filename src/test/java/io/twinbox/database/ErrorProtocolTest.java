@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,8 +16,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Checks the phrases in stored error messages that Twinbox searches for to make decisions. Existing
- * databases, older pods and operators' scripts rely on these phrases, so they must not be reworded.
- * New code should read a dedicated column instead of the error text.
+ * databases and operators' scripts rely on these phrases, so they must not be reworded. New code
+ * should read a dedicated column instead of the error text.
  */
 class ErrorProtocolTest {
 
@@ -33,11 +32,9 @@ class ErrorProtocolTest {
           """
           # file          | error, or a part of it | filters that release the message
           call.sql        | 'Restored. The call '  | Restored,%restored%,Restored. The call
-          call.sql        | 'is recent, and may have been made: look at the service' | recent,is recent
+          call.sql        | 'is recent, and may have been made: look at the service' | recent,is recent,call is recent
           call.sql        | 'may have been made: look at the service' | have been made
           call.sql        | 'may have been made under another key, or waived: look at the service' | have been made
-          inbox.sql       | 'Restored. The call is recent, so it can be repeated with its key' | call is recent
-          inbox.sql       | 'Restored. The call may have been made: look at the service' | have been made
           inbox.sql       | 'Restored. It has no event_key, so the same event may also come under another id. | event_key,no event_key,another id
           lost-events.sql | 'Restored. A later event of its ordering key has overtaken it' | overtaken,overtaken it
           lost-events.sql | 'Restored. It is a dead event in the outbox' | dead event
@@ -94,32 +91,6 @@ class ErrorProtocolTest {
       delimiter = '|',
       textBlock =
           """
-          # file, unless only old pods write the error | error | effect
-          DeadLetters.java      | Waiting for a lock that another transaction holds | waited_at IS NOT NULL
-          IdempotentCaller.java | with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made | final_error IS NOT NULL
-                                | 'An earlier request has succeeded. ' | partly_done
-                                | '. An earlier request of this call has succeeded. ' | partly_done
-          """)
-  void theDatabaseInfersAFailedMessagesStateFromKnownPhrasesInItsError(
-      String file, String error, String effect) throws IOException {
-    String why = "inbox_read_old_error concludes from this error: " + effect;
-
-    if (file != null) {
-      assertHasPhrase(file, error + '"', why);
-    } else {
-      assertThat(hasPhrase("IdempotentCaller.java", error)).as(why).isFalse();
-    }
-    assertThat(holdsAfterStoring(error, effect)).as(why).isTrue();
-    assertThat(holdsAfterStoring("Restored. Before that: " + error, effect))
-        .as("An error that begins with `Restored. ` is not a new failure")
-        .isFalse();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
           HttpFailure.java     | answered %d
           ObservedRequest.java | answered %d
           CallThrottle.java    | postponed, because %s
@@ -154,25 +125,6 @@ class ErrorProtocolTest {
         "SELECT text FROM unnest(?) AS text WHERE inbox_replay_kind(text, false) = 'replay:error'",
         String.class,
         (Object) filters);
-  }
-
-  private static Boolean holdsAfterStoring(String error, String condition) {
-    String key = UUID.randomUUID().toString();
-    JDBC.update(
-        "INSERT INTO transactional_inbox_call (consumer, idempotency_key) VALUES ('billing', ?)",
-        key);
-    JDBC.update(
-        """
-        INSERT INTO transactional_inbox_dead_letter (consumer, idempotency_key, message_id, payload, attributes, reason, attempts)
-        VALUES ('billing', ?, '1', '', '{}', ?, 1)
-        """,
-        key,
-        error);
-    return JDBC.queryForObject(
-        "SELECT %s FROM transactional_inbox_dead_letter JOIN transactional_inbox_call USING (idempotency_key) WHERE idempotency_key = ?"
-            .formatted(condition),
-        Boolean.class,
-        key);
   }
 
   private static void assertHasPhrase(String fileName, String phrase, String why)

@@ -111,7 +111,7 @@ final class FunctionFiles {
       files.defineAll(sections(folder));
       assertThat(files.migrated.keySet().stream().filter(it -> !files.defined.contains(it)))
           .as(
-              "These functions or views are missing in %s. Keep them if a release has them, because programs and older pods may use them. Otherwise, write a DROP statement into the migration",
+              "These functions or views are missing in %s. Keep them if the last release uses them, or if the manual lists them. Otherwise, write a DROP statement into the migration",
               folder)
           .isEmpty();
       String locks = String.join("; ", files.viewLocks);

@@ -3,7 +3,6 @@ package io.twinbox.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.twinbox.testing.Pom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,53 +38,16 @@ class ManifestsTest {
     return Rendered.from(overlay).manifests();
   }
 
-  /** A copy of what users take from the repository, with an overlay of their own. */
-  private static Path copyWithOverlay(Path overlay, Path folder) throws IOException {
+  /** Copies what users take from the repository, and returns the copy's overlay. */
+  private static Path copyOverlay(Path folder) throws IOException {
     FileSystemUtils.copyRecursively(Path.of("k8s"), folder.resolve("k8s"));
     FileSystemUtils.copyRecursively(Path.of("topics"), folder.resolve("topics"));
-    FileSystemUtils.deleteRecursively(folder.resolve(INVOICES));
-    FileSystemUtils.copyRecursively(overlay, folder.resolve(INVOICES));
     return folder.resolve(INVOICES);
   }
 
   @Test
-  void anOverlayThatWasCopiedFromAnEarlierVersionGivesTheSameWorkloads(@TempDir Path folder)
-      throws IOException {
-    Path overlay = copyWithOverlay(Path.of("src/test/resources/released/aaee968-overlay"), folder);
-    // The one change of an upgrade.
-    Path file = overlay.resolve("kustomization.yaml");
-    Files.writeString(file, Files.readString(file).replace("0.1.0", Pom.version()));
-    List<JsonNode> manifests = build(overlay);
-
-    // Its KEDA trigger is of another type.
-    assertThat(manifests)
-        .filteredOn(manifest -> !manifest.path("kind").asText().equals("ScaledObject"))
-        .containsExactlyInAnyOrderElementsOf(
-            MANIFESTS.stream()
-                .filter(manifest -> !manifest.path("kind").asText().equals("ScaledObject"))
-                .toList());
-  }
-
-  @Test
-  void anOverlayOfTheLastReleaseRendersAsItDidThen(@TempDir Path folder) throws IOException {
-    Path released = Path.of("src/test/resources/released");
-    Path overlay = copyWithOverlay(released.resolve("f522c4a-overlay"), folder);
-    // Unlike the sample's, these files never change.
-    FileSystemUtils.copyRecursively(
-        released.resolve("0571087-charges"), folder.resolve("topics/invoices"));
-
-    // The differences that the pages on 0.5.0 and 0.6.0 in docs/older-upgrades list.
-    String expected =
-        Files.readString(released.resolve("f522c4a-rendered.yaml"))
-            .replace("cloud-sql-proxy:2.18.2", "cloud-sql-proxy:2.28.1")
-            .replace("failureThreshold: 84", "failureThreshold: 180\n          timeoutSeconds: 5")
-            .replace("backoffLimit: 3", "backoffLimit: 7");
-    assertThat(Rendered.from(overlay)).isEqualTo(Rendered.parse(expected));
-  }
-
-  @Test
   void whoeverUsesAGeneratedSecretKnowsItsName(@TempDir Path folder) throws IOException {
-    Path overlay = copyWithOverlay(INVOICES, folder);
+    Path overlay = copyOverlay(folder);
     Files.writeString(
         overlay.resolve("kustomization.yaml"),
         """
@@ -107,7 +69,7 @@ class ManifestsTest {
 
   @Test
   void oneLineAddsTheNightlyReconcileToACopiedOverlay(@TempDir Path folder) throws IOException {
-    Path overlay = copyWithOverlay(Path.of("src/test/resources/released/f522c4a-overlay"), folder);
+    Path overlay = copyOverlay(folder);
     ShopCopy.edit(
         overlay.resolve("kustomization.yaml"),
         "components:\n",

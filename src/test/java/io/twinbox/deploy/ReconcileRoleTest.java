@@ -132,7 +132,6 @@ class ReconcileRoleTest {
                 SELECT proname
                 FROM pg_proc
                 WHERE prosecdef AND has_function_privilege('twinbox_reconcile', oid, 'EXECUTE')
-                  AND proname <> 'outbox_put_accept_maps' -- Open to all: it finishes what an administrator has begun.
                 """,
                 String.class))
         .containsExactlyInAnyOrder(

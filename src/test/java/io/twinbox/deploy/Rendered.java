@@ -18,10 +18,7 @@ public record Rendered(List<JsonNode> manifests) {
 
   public static Rendered from(Path overlay) throws IOException {
     assumeTrue(Programs.isInstalled("kubectl"), "kubectl is not installed");
-    return parse(Programs.run(overlay, "kubectl", "kustomize"));
-  }
-
-  static Rendered parse(String yaml) {
+    String yaml = Programs.run(overlay, "kubectl", "kustomize");
     List<JsonNode> manifests = new ArrayList<>();
     for (Object manifest : new Yaml().loadAll(yaml)) {
       manifests.add(new ObjectMapper().valueToTree(manifest));

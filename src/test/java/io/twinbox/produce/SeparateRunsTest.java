@@ -245,7 +245,7 @@ class SeparateRunsTest extends TwinboxTest {
         .hasMessageContaining("would apply 5 of them a second time");
 
     jdbc.execute(
-        "SELECT twinbox_erase('sales', 'ledger', ARRAY(SELECT CAST(twinbox_copies('ledger', 'sales') AS text)), 'copies')");
+        "SELECT twinbox_erase('sales', '', 'ledger', 'attributes.outbox_id', ARRAY(SELECT CAST(twinbox_copies('ledger', 'sales') AS text)), 'copies')");
     jdbc.execute("DELETE FROM pubsub_outbox_queue WHERE topic_name = 'orders'");
     assertThat(jdbc.queryForObject(accept, Long.class)).isOne();
     assertThat(count("pubsub_outbox_queue WHERE topic_name = 'sales'")).isEqualTo(2);

@@ -86,7 +86,7 @@ final class Failures {
     if (doubtAdvice != null) {
       if (isHasty) {
         world.story.count(Kind.HASTE);
-        IntStream.range(0, 6).forEach(way -> operator.replayAll(consumer, way));
+        IntStream.range(0, 3).forEach(way -> operator.replayAll(consumer, way));
       }
       settleDoubts(
           consumer, inDoubt, SETTLE.matcher(doubtAdvice).results().findAny().orElseThrow());

@@ -109,13 +109,8 @@ final class Operator {
   void replayAll(Pod consumer, int choice) {
     if (consumer.isRunning()) {
       world.story.count(Kind.REPLAY_ALL);
-      String error = Run.pick(List.of("", "400", "service"), choice / 2);
-      repair(
-          consumer,
-          choice % 2 == 0
-              ? "inbox-replay" + (error.isEmpty() ? "" : " --error-like=" + error) + COMMIT
-              : "SELECT inbox_replay('%s', 'simulation', nullif('%s', ''))"
-                  .formatted(consumer.name, error));
+      String error = Run.pick(List.of("", "400", "service"), choice);
+      repair(consumer, "inbox-replay" + (error.isEmpty() ? "" : " --error-like=" + error) + COMMIT);
     }
   }
 

@@ -345,7 +345,7 @@ final class Project implements AutoCloseable {
     tick();
     // The consumers have been renewing their names all along.
     database.jdbc.update(
-        "UPDATE transactional_inbox_consumer SET seen_at = now(), new_seen_at = now() WHERE consumer = ANY (?)",
+        "UPDATE transactional_inbox_consumer SET seen_at = now() WHERE consumer = ANY (?)",
         (Object) running(Ledger.class).stream().map(it -> it.name).toArray(String[]::new));
     for (Part part : running(Part.class)) {
       part.pod.heartbeat();

@@ -3,10 +3,7 @@ package io.twinbox.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.twinbox.testing.TwinboxTest;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -19,9 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.StatementCallback;
 
 @Tag("slow")
 class OutboxPutTest {
@@ -90,49 +85,6 @@ class OutboxPutTest {
       }
       assertThat(event()).isEqualTo(Map.of("payload", "null as type " + type, "attributes", "{}"));
     }
-  }
-
-  /** Drivers can bind a map only to jsonb, so outbox_put must take its attributes as jsonb. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void anOptionalUpgradeScriptLetsDatabaseDriversPassEventAttributesAsMapsOrStrings(
-      boolean beforeTheUpgrade) throws IOException {
-    JdbcTemplate database = new JdbcTemplate(TwinboxTest.dataSource(TwinboxTest.createDatabase()));
-    String script = Files.readString(Path.of("sql/upgrade/outbox-put-maps.sql"));
-    String afterMigrate = Files.readString(Path.of("sql/schema/afterMigrate.sql"));
-    String describe =
-        "PREPARE put AS SELECT outbox_put($1, $2, $3); SELECT CAST(parameter_types AS text) FROM pg_prepared_statements WHERE name = 'put'";
-    StatementCallback<String> types =
-        statement -> {
-          statement.execute(describe);
-          statement.getMoreResults();
-          statement.getResultSet().next();
-          return statement.getResultSet().getString(1);
-        };
-    database.execute(afterMigrate);
-    assertThat(database.execute(types)).isEqualTo("{text,text,text}");
-
-    if (beforeTheUpgrade) {
-      database.execute("ALTER FUNCTION outbox_put_accept_maps RENAME TO not_there_yet");
-      database.execute(script);
-      database.execute("ALTER FUNCTION not_there_yet RENAME TO outbox_put_accept_maps");
-      database.execute(afterMigrate);
-    } else {
-      database.execute(script);
-      database.execute(script);
-    }
-
-    assertThat(database.execute(types)).isEqualTo("{text,text,jsonb}");
-    database.execute(Files.readString(Path.of("sql/schema/R__roles.sql")));
-    String attributes = "{\"type\": \"a\"}";
-    for (String argument : List.of("?", "CAST(? AS json)", "CAST(? AS jsonb)", "to_jsonb(?)")) {
-      database.queryForList("SELECT outbox_put('orders', 'x', %s)".formatted(argument), attributes);
-    }
-    assertThat(
-            database.queryForList(
-                "SELECT CAST(attributes AS text) FROM pubsub_outbox", String.class))
-        .hasSize(4)
-        .containsOnly(attributes);
   }
 
   private static void put(Object... parameters) throws SQLException {

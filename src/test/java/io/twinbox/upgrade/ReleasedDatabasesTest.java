@@ -93,7 +93,8 @@ class ReleasedDatabasesTest extends TwinboxTest {
     "09c7eec, SELECT id FROM inbox_dead, 5",
     "847d666, SELECT id FROM inbox_dead, 6",
     "5847cd9, SELECT id FROM inbox_dead, 7",
-    "cee96e9, SELECT id FROM inbox_dead, 8"
+    "cee96e9, SELECT id FROM inbox_dead, 8",
+    "dd58a41, SELECT id FROM inbox_dead, 9"
   })
   void afterAnUpgradeNoEventIsLostPublishedAgainOrAppliedAgain(
       String version, String deadLetters, int behindDead) throws Exception {
@@ -207,6 +208,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "consume",
           "twinbox.topic-dir=src/test/resources/released/0571087-charges",
           "twinbox.consumer=charges",
+          "twinbox.consume.repeat-call=23h",
           "provider.url=" + provider.url(),
           "provider.key=secret");
       jdbc.execute("SELECT inbox_replay('{10,13}', 'test')");
@@ -248,6 +250,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "twinbox.topic-dir=src/test/resources/released/0571087-charges",
           "twinbox.consumer=billing",
           "twinbox.consume.key=payload.event_id",
+          "twinbox.consume.repeat-call=23h",
           "provider.url=" + provider.url(),
           "provider.key=secret");
       jdbc.execute("SELECT inbox_discard('{20}', 'test')");
@@ -262,7 +265,13 @@ class ReleasedDatabasesTest extends TwinboxTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"09c7eec, dues", "847d666, royalties", "5847cd9, tolls", "cee96e9, rents"})
+  @CsvSource({
+    "09c7eec, dues",
+    "847d666, royalties",
+    "5847cd9, tolls",
+    "cee96e9, rents",
+    "dd58a41, levies"
+  })
   void anOperatorCanResolveCallsWithUnknownOutcomesFromBeforeAnUpgrade(String version, String topic)
       throws Exception {
     restore(version);
@@ -280,13 +289,15 @@ class ReleasedDatabasesTest extends TwinboxTest {
               "twinbox.topic-dir=src/test/resources/released/0571087-charges",
               "twinbox.consumer=" + consumer,
               "twinbox.consume.key=payload.event_id",
+              "twinbox.consume.repeat-call=23h",
               "provider.url=" + provider.url(),
               "provider.key=secret");
       List<Long> left = new ArrayList<>();
       for (String options :
           List.of(
               "--others=make", "--others=make --complete-since=2026-12-30", "--others=make-all")) {
-        jdbc.queryForList("SELECT inbox_replay(?, 'test', NULL)", consumer);
+        Commands.line(pod.getEnvironment(), arguments -> {}, null)
+            .execute("inbox-replay", "--reason=test", "--yes");
         Commands.line(pod.getEnvironment(), arguments -> {}, null)
             .execute(
                 "call-settle --reason=test --yes %s --made=%s"
@@ -317,6 +328,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "topic.name=fees",
           "twinbox.consumer=fees-audit",
           "twinbox.consume.key=payload.event_id",
+          "twinbox.consume.repeat-call=23h",
           "provider.url=" + provider.url());
 
       eventually().until(() -> count("effect") == 6);
@@ -333,6 +345,24 @@ class ReleasedDatabasesTest extends TwinboxTest {
     migrate();
 
     assertThat(count("pubsub_outbox_queue")).isZero();
+  }
+
+  @Test
+  void aUsersViewOnARemovedFunctionStopsTheUpgradeUntilTheUserHasChangedIt() throws Exception {
+    restore("dd58a41");
+    jdbc.execute("CREATE VIEW our_dead_letters AS SELECT id FROM inbox_dead('ledger')");
+    long dead = count("our_dead_letters");
+
+    assertThatThrownBy(this::migrate)
+        .hasStackTraceContaining("view our_dead_letters depends on function inbox_dead(")
+        .hasStackTraceContaining("Change these objects");
+    assertThat(count("our_dead_letters")).isEqualTo(dead);
+
+    jdbc.execute(
+        "CREATE OR REPLACE VIEW our_dead_letters AS SELECT id FROM inbox_dead WHERE consumer = 'ledger'");
+    migrate();
+
+    assertThat(count("our_dead_letters")).isEqualTo(dead).isPositive();
   }
 
   private Map<String, String> events() {

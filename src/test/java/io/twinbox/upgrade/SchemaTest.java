@@ -141,7 +141,7 @@ class SchemaTest extends TwinboxTest {
     put("x");
     assertThat(
             count(
-                "pg_proc WHERE prosecdef AND has_function_privilege('pg_monitor', oid, 'EXECUTE') AND proname <> 'outbox_put_accept_maps'"))
+                "pg_proc WHERE prosecdef AND has_function_privilege('pg_monitor', oid, 'EXECUTE')"))
         .as("functions that anybody may call with the owner's rights")
         .isZero();
     assertThat(

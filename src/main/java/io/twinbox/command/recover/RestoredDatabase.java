@@ -114,7 +114,7 @@ final class RestoredDatabase implements AutoCloseable {
       }
       if (Instant.now().isAfter(end)) {
         throw new IllegalStateException(
-            "These processes ignore the hold, because they run version 0.6.0 or have twinbox.restore.hold=false: %s. Stop them, and try again."
+            "These processes ignore the hold, because they have twinbox.restore.hold=false: %s. Stop them, and try again."
                 .formatted(String.join(", ", unaware)));
       }
       Thread.sleep(250);

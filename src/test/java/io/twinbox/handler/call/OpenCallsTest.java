@@ -118,14 +118,6 @@ class OpenCallsTest extends TwinboxTest {
     return jdbc.queryForObject("SELECT call_state FROM inbox_message", String.class);
   }
 
-  /** Records an error the way Twinbox 0.6.0 does, without the columns that were added later. */
-  private void failInOldPod(String error) {
-    JdbcClient.create(as("consume"))
-        .sql("UPDATE transactional_inbox_dead_letter SET reason = ?, last_dead_at = now()")
-        .param(error)
-        .update();
-  }
-
   @Test
   void aFailedAtMostOnceCallStaysFailedUntilAnOperatorMarksItAsNeverMade() {
     repeatCall(Duration.ZERO);
@@ -135,24 +127,14 @@ class OpenCallsTest extends TwinboxTest {
 
     operate("call-never-made", Map.of("ids", "mail", "reason", "INC-1"));
     assertThat(begin("mail")).returns(null, CallRecord::finalError);
-
-    String old =
-        "The service answered 502. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made";
-    failInOldPod(old);
-    assertThat(begin("mail")).returns(old, CallRecord::finalError);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "An earlier request has succeeded. The service answered 429. The call may have taken effect, and with repeat-call=0s it is never repeated. Look at the service, then run call-answer or call-never-made",
-        "The service answered 400. An earlier request of this call has succeeded. inbox-replay repeats it with the same key, which is safe, but call-never-made would have it carried out again"
-      })
-  void anOperatorCanRestartACallThatAnOlderVersionOnlyPartlyCompleted(String error) {
+  @Test
+  void anOperatorCanRestartAPartlyDoneCall() {
     store("partly", 1, 1, "infinity");
     store("other", 1, 1, "infinity");
     end("partly", begin("partly"), false);
-    failInOldPod(error);
+    jdbc.update("UPDATE transactional_inbox_call SET partly_done = true");
     end("other", begin("other"), false);
     assertThat(count("(SELECT DISTINCT group_id FROM twinbox_failure) AS groups")).isEqualTo(2);
 
@@ -315,7 +297,7 @@ class OpenCallsTest extends TwinboxTest {
   void anAtMostOnceCallIsNotRepeatedAfterADatabaseRestore() {
     repeatCall(Duration.ZERO);
     store("E1", 0, 0, "now");
-    jdbc.execute("SELECT inbox_restore_calls('ledger', now(), true, '0', 'INC-1')");
+    jdbc.execute("SELECT call_doubt('ledger', '{E1}', '0', true)");
 
     assertThat(begin("E1"))
         .returns(true, CallRecord::forgotten)
@@ -481,7 +463,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(operator.queryForObject(discard, Long.class)).isZero();
     assertThat(
             operator.queryForList(
-                "SELECT result FROM twinbox_erase('', 'ledger', ARRAY[?, 'fresh', 'called by 0.4.0'], 'test')",
+                "SELECT result FROM twinbox_erase('', '', 'ledger', 'attributes.outbox_id', ARRAY[?, 'fresh', 'called by 0.4.0'], 'test')",
                 String.class,
                 "" + id))
         .hasSize(3)
@@ -496,7 +478,7 @@ class OpenCallsTest extends TwinboxTest {
   @ValueSource(
       strings = {
         "SELECT inbox_discard(array_agg(id), 'test') FROM inbox_message",
-        "DELETE FROM transactional_inbox_dead_letter; SELECT twinbox_erase('', 'ledger', '{late}', 'test')"
+        "DELETE FROM transactional_inbox_dead_letter; SELECT twinbox_erase('', '', 'ledger', 'attributes.outbox_id', '{late}', 'test')"
       })
   void noCallBeginsWhileItsMessageIsBeingDiscarded(String repair) throws Exception {
     store("late", 1, 1, "tomorrow");

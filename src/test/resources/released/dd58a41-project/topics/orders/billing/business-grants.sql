@@ -1,0 +1,13 @@
+-- What the handler may do with the consumer's tables in production. `twinbox grant` runs it, or psql -v consumer=USER.
+GRANT INSERT ON billing_orders TO :"consumer";
+
+-- Lets `twinbox reconcile` read the table to compare amounts. It has the role twinbox_maintain in the maintain pod, and
+-- twinbox_reconcile in the nightly job. The second role is optional, so it may not exist.
+GRANT SELECT ON billing_orders TO twinbox_maintain;
+DO $$
+BEGIN
+  IF to_regrole('twinbox_reconcile') IS NOT NULL THEN
+    GRANT SELECT ON billing_orders TO twinbox_reconcile;
+  END IF;
+END
+$$;

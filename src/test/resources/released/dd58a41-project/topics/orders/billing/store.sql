@@ -1,0 +1,3 @@
+-- Stores an event. Each parameter is a field of its payload.
+INSERT INTO billing_orders (id, amount)
+VALUES (:#id, :#amount)
