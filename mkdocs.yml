@@ -29,8 +29,6 @@ not_in_nav: |
   /adr/
   /older-upgrades/
   /source/
-  /upgrade-from-0.2.md
-  /upgrade-from-0.5.md
 
 nav:
   - The core path:
