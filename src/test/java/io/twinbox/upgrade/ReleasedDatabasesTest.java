@@ -200,7 +200,7 @@ class ReleasedDatabasesTest extends TwinboxTest {
         """);
     List<String> toBeMade =
         jdbc.queryForList(
-            "SELECT idempotency_key || CASE id WHEN 7 THEN '/2' ELSE '' END FROM transactional_inbox_dead_letter WHERE id IN (7, 15, 16)",
+            "SELECT idempotency_key || CASE id WHEN 7 THEN '/2' ELSE '' END FROM transactional_inbox_dead_letter WHERE id IN (7, 15)",
             String.class);
     createTopicAndSubscription(true);
     try (LocalProvider provider = new LocalProvider(0)) {
@@ -225,18 +225,19 @@ class ReleasedDatabasesTest extends TwinboxTest {
                           "8, discarded, carried out",
                           "9, held back",
                           "11, held back",
-                          "13, dead, unknown"));
+                          "13, dead, unknown",
+                          "16, dead, unknown"));
       assertThat(provider.requests())
           .extracting(LocalProvider.Request::key)
           .containsExactlyInAnyOrderElementsOf(toBeMade);
     }
-    assertThat(count("charge")).isEqualTo(8);
+    assertThat(count("charge")).isEqualTo(7);
     assertThat(count("charge WHERE charge_id IN ('ch_7', 'ch_found')")).isEqualTo(2);
   }
 
   /** The comment at the top of the dump f522c4a.sql describes the messages that this test uses. */
   @Test
-  void afterAnUpgradeACallWithUnknownOutcomeIsRetriedWithTheSameIdempotencyKey() throws Exception {
+  void afterAnUpgradeACallWithUnknownOutcomeWaitsForAnOperator() throws Exception {
     restore("f522c4a");
     jdbc.execute(
         """
@@ -255,13 +256,13 @@ class ReleasedDatabasesTest extends TwinboxTest {
           "provider.key=secret");
       jdbc.execute("SELECT inbox_discard('{20}', 'test')");
 
+      eventually().until(() -> count("charge WHERE invoice_id = 'held-back'") == 1);
       eventually()
-          .until(() -> count("charge WHERE invoice_id IN ('silent-unknown', 'held-back')") == 2);
+          .until(() -> count("inbox_dead WHERE id = 19 AND last_error LIKE '%has changed%'") == 1);
       assertThat(provider.requests())
           .extracting(LocalProvider.Request::key)
-          .containsExactlyInAnyOrder("silent-unknown", "held-back");
+          .containsExactly("held-back");
     }
-    assertThat(count("inbox_dead WHERE consumer = 'billing'")).isOne();
   }
 
   @ParameterizedTest
