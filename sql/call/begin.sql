@@ -2,14 +2,13 @@
 WITH attempt AS MATERIALIZED (
   SELECT call_key, first_made, forgotten, maybe_busy, began, waived, CAST(kept_rows AS text) AS kept_rows,
          CASE WHEN octet_length(response) <= :smallResponse THEN response END AS response, octet_length(response) AS response_size,
-         -- Only Twinbox 0.5.0 filled the column "lookups". It built requests differently, so a retry of its call could send a different request.
-         -- Report the route as changed, which blocks the retry.
-         route_changed OR lookups IS NOT NULL OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
+         route_changed OR call_files_changed(:consumer, :key, :filesVersion) IS TRUE AS route_changed,
          -- Also check the setting repeat-call=0s (never repeat a call), because this statement cannot see the value that call_begin has just
          -- written to at_most_once.
          :repeatSeconds = 0 OR at_most_once AS at_most_once,
-         final_error, partly_done, open_calls > 0 AS is_repeat, call_doubt_reason(doubt) AS doubt
-  FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, :oneSuffix, make_interval(secs => :repeatSeconds))
+         final_error, partly_done, call_doubt_reason(doubt) AS doubt
+  -- With one_suffix false, an open call that has no route_version counts as changed.
+  FROM call_begin(:consumer, :key, :waitsFor, :stored, :routeVersion, false, make_interval(secs => :repeatSeconds))
   LEFT JOIN transactional_inbox_call ON consumer = :consumer AND idempotency_key = :key
   -- PostgreSQL evaluates this condition first, so call_begin does not run while the database is on hold.
   WHERE NOT (SELECT :obeysHold AND twinbox_is_held(:consumer))

@@ -123,7 +123,7 @@ public class IdempotentCaller {
    * may have erased the call's record. {@code since} is the earliest possible time of that call.
    */
   public void republished(String key, String since) {
-    openCalls.republished(key, since);
+    openCalls.republished(key, since, describe().routeVersion());
   }
 
   /**

@@ -53,7 +53,7 @@ class OpenCalls {
    * @param responseSize that response's size in bytes, or 0
    * @param firstMade the time of the open attempt
    * @param forgotten whether the service may not remember the open attempt's idempotency key
-   * @param routeChanged whether another version of the route made the open attempt
+   * @param routeChanged whether another version of the route or of Twinbox made the open attempt
    * @param settingsChanged whether the open attempt may have gone to another service or account
    * @param maybeBusy whether the service may still be processing an earlier attempt
    * @param began the start time, which identifies the new attempt
@@ -62,7 +62,6 @@ class OpenCalls {
    * @param finalError the error that has left an at-most-once call to an operator, or null
    * @param partlyDone whether a request of an earlier attempt has succeeded
    * @param keptRows the saved lookup results of earlier attempts as JSON, or null
-   * @param isRepeat whether there is an open attempt
    * @param doubt why the call is in doubt after a restore, or null
    */
   record CallRecord(
@@ -80,7 +79,6 @@ class OpenCalls {
       String finalError,
       boolean partlyDone,
       String keptRows,
-      boolean isRepeat,
       String doubt) {}
 
   /** Records the start of a call. Returns null if it must not be made, as for a duplicate. */
@@ -93,7 +91,6 @@ class OpenCalls {
         .param("routeVersion", routeVersion.hash())
         .param("filesVersion", routeVersion.files(), Types.VARCHAR)
         .param("settingsVersion", settingsVersion)
-        .param("oneSuffix", routeVersion.oneSuffix())
         .param("smallResponse", ResponseMemory.SMALL)
         .param("obeysHold", obeysHold)
         .param("repeatSeconds", repeatSeconds)
@@ -114,7 +111,6 @@ class OpenCalls {
                     row.getString("final_error"),
                     row.getBoolean("partly_done"),
                     row.getString("kept_rows"),
-                    row.getBoolean("is_repeat"),
                     row.getString("doubt")))
         .optional()
         .orElse(null);
@@ -143,11 +139,6 @@ class OpenCalls {
       }
 
       @Override
-      public boolean isRepeat() {
-        return attempt.isRepeat();
-      }
-
-      @Override
       public void keep(String lookups) {
         if (jdbc.sql(keepRows).params(call).param("lookups", lookups).update() == 0) {
           throw new RetryException(Retry.SOON, "Another delivery has overtaken this call");
@@ -171,7 +162,10 @@ class OpenCalls {
     };
   }
 
-  void republished(String key, String since) {
-    jdbc.sql(republished).params(Map.of("consumer", consumer, "key", key, "since", since)).update();
+  void republished(String key, String since, String routeVersion) {
+    jdbc.sql(republished)
+        .params(Map.of("consumer", consumer, "key", key, "since", since))
+        .param("routeVersion", routeVersion, Types.VARCHAR)
+        .update();
   }
 }

@@ -3,9 +3,6 @@ package io.twinbox.handler.call;
 import com.google.common.hash.Hashing;
 import io.twinbox.handler.ConsumerFolder;
 import io.twinbox.handler.camel.RouteSource;
-import io.twinbox.handler.camel.Steps;
-import io.twinbox.handler.request.Assignments;
-import io.twinbox.handler.request.IdempotencyKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -19,28 +16,26 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * A fingerprint that detects edits to {@code call.camel.yaml}. It covers all steps, because any of
- * them could change the idempotency key.
+ * A fingerprint of what builds a call's requests: {@code call.camel.yaml}, and Twinbox's own rules.
+ * A call that may have had an effect is repeated only with the fingerprint that began it. It covers
+ * all steps, because any of them could change the idempotency key.
  *
- * @param hash the hash of the steps. Databases store it, so its calculation must not change
- * @param oneSuffix whether at most one step sets the header Idempotency-Key
+ * @param hash the hash of the steps and of {@link #REQUEST_RULES}. Databases store it, so a change
+ *     to its calculation leaves every open call to an operator
  * @param files the hash of the call's templates, other routes and jars, or null if it has none
  */
-record RouteVersion(String hash, boolean oneSuffix, String files) {
+record RouteVersion(String hash, String files) {
+
+  /**
+   * Raise this in a release that may build a different request from the same route. Neither that
+   * release nor an older one then repeats the other's open calls, as each finds another hash.
+   */
+  private static final int REQUEST_RULES = 2;
 
   private static final Set<String> DOCUMENTATION = Set.of("id", "description", "note");
 
-  /**
-   * Hashes a consumer's call route, so that a call is not retried with a changed route.
-   *
-   * <p>A route that computes its idempotency key from the request body counts as changed since
-   * Twinbox 0.6.0, because that version escaped bodies differently.
-   */
   static RouteVersion of(ConsumerFolder folder) {
-    RouteVersion version = of(folder.callRoutes(), folder.callFiles());
-    return new Assignments(folder.camel(), Steps.of(folder.callDefinitions())).makesKeyOfOwnBody()
-        ? new RouteVersion(hash(version.hash), version.oneSuffix, version.files)
-        : version;
+    return of(folder.callRoutes(), folder.callFiles());
   }
 
   /** Computes the fingerprint. The first of the routes must be {@code call.camel.yaml}. */
@@ -49,9 +44,7 @@ record RouteVersion(String hash, boolean oneSuffix, String files) {
     List<String> others =
         Stream.concat(steps.stream().skip(1), files.stream().map(RouteVersion::content)).toList();
     return new RouteVersion(
-        hash(steps.get(0)),
-        steps.get(0).split("(?i)name=" + IdempotencyKeys.HEADER).length <= 2,
-        others.isEmpty() ? null : hash(others.toString()));
+        hash(REQUEST_RULES + steps.get(0)), others.isEmpty() ? null : hash(others.toString()));
   }
 
   /** Returns a file's routes as text, without comments and descriptions. */

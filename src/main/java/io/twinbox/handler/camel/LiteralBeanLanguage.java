@@ -1,7 +1,5 @@
 package io.twinbox.handler.camel;
 
-import io.twinbox.handler.template.Texts;
-import org.apache.camel.Expression;
 import org.apache.camel.language.bean.BeanLanguage;
 
 /**
@@ -21,14 +19,6 @@ public final class LiteralBeanLanguage extends BeanLanguage {
     return index == VALUE && text(options) != null
         ? type.cast(text(options))
         : super.property(type, options, index, defaultValue);
-  }
-
-  @Override
-  public Expression createExpression(String expression, Object[] options) {
-    Expression call = super.createExpression(expression, options);
-    return text(options) != null && text(options).contains("{{")
-        ? Texts.afterwards(call, Texts::differsFromOlderVersions)
-        : call;
   }
 
   private static String text(Object[] options) {

@@ -70,11 +70,6 @@ public record Assignments(CamelContext camel, List<ProcessorDefinition<?>> steps
     return names;
   }
 
-  public boolean makesKeyOfOwnBody() {
-    return usedInKeys().contains(BODY)
-        && steps.stream().anyMatch(step -> !Steps.body(step).isEmpty());
-  }
-
   /**
    * Returns the names of the headers, variables and properties whose value comes, directly or
    * indirectly, from an assignment that {@code test} accepts.

@@ -31,11 +31,6 @@ public final class Lookups {
       return "{}";
     }
 
-    /** Returns whether the service may have acted on an earlier attempt of the call. */
-    default boolean isRepeat() {
-      return false;
-    }
-
     /** Stores lookup results. Throws if another attempt has stored different rows for a lookup. */
     default void keep(String lookups) {}
 

@@ -47,10 +47,6 @@ public final class RequestSequence {
       "With repeat-call=0s or outputHeader, a request cannot have its own httpClient or clientBuilder, because that"
           + " client might repeat it, and would not get the header";
 
-  private static final String OTHER_KEY =
-      "The call's outcome is unknown, and it is not repeated: its idempotency key is built from a text with {{, which"
-          + " Twinbox 0.9.0 and earlier could replace with a setting. Look at the service, then run call-answer or call-never-made";
-
   private static final String ANSWER_BY_HAND =
       ". The request has reached the service. Make any remaining requests by hand,"
           + " and run call-answer with a response that the handler can use";
@@ -185,9 +181,6 @@ public final class RequestSequence {
     RuntimeException gap = gaps.beforeRequest(exchange, sentVariable);
     if (gap != null) {
       throw abort(gap);
-    }
-    if (database.isRepeat() && Texts.of(exchange).keyMayDiffer()) {
-      throw failLocally(new RetryException(Retry.NEVER, OTHER_KEY));
     }
     throttle.awaitSlot();
     hasRequested = true;

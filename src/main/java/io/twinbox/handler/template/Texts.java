@@ -37,7 +37,6 @@ public final class Texts {
 
   private final Map<Object, Piece> known = new MapMaker().weakKeys().makeMap();
   private boolean buildsKey;
-  private boolean keyMayDiffer;
 
   private Texts() {}
 
@@ -120,17 +119,6 @@ public final class Texts {
 
   boolean buildsKey() {
     return buildsKey;
-  }
-
-  /** Marks a value in which Twinbox 0.9.0 and earlier would have replaced {{name}}. */
-  public Object differsFromOlderVersions(Object value) {
-    keyMayDiffer |= buildsKey;
-    return value;
-  }
-
-  /** Returns whether an older version may have built another idempotency key for this message. */
-  public boolean keyMayDiffer() {
-    return keyMayDiffer;
   }
 
   boolean isJson(Object value) {

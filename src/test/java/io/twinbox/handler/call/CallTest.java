@@ -333,8 +333,9 @@ class CallTest extends TwinboxTest {
   private void callWithUnknownOutcome(String age) {
     jdbc.update(
         "INSERT INTO transactional_inbox_call VALUES ('ledger', 'INV-1', 1, 1, now() - CAST(? AS"
-            + " interval))",
-        age);
+            + " interval), NULL, ?)",
+        age,
+        running().get(0).getBean(IdempotentCaller.class).describe().routeVersion());
     invoice("INV-1");
   }
 

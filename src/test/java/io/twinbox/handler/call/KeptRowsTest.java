@@ -186,20 +186,6 @@ class KeptRowsTest extends TwinboxTest {
     assertThat(transfers()).containsExactly(TO_A, TO_A, TO_A);
   }
 
-  @Test
-  void aRetriedCallBecomesADeadLetterIfItsSavedQueryResultsHaveAnOldFormat() {
-    provider.answerWith(request -> new Answer(400, ""));
-    send("transfer");
-    deadLetter();
-
-    replayAfter(
-        "UPDATE transactional_inbox_call SET open_calls = 1, lookups = '{\"sql 1\": \"[]\"}'");
-
-    eventually()
-        .until(() -> count("inbox_dead WHERE last_error LIKE '%Twinbox has changed%'") == 1);
-    assertThat(transfers()).hasSize(1);
-  }
-
   private static boolean isToClosedAccount(Request request) {
     return request.body().contains("closed");
   }

@@ -158,8 +158,9 @@ class LookupTest extends TwinboxTest {
       String asks, int openCalls, String state) {
     jdbc.execute("TRUNCATE debt");
     jdbc.update(
-        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls) VALUES ('ledger', 'E1', ?)",
-        openCalls);
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls, route_version) VALUES ('ledger', 'E1', ?, ?)",
+        openCalls,
+        running().get(0).getBean(IdempotentCaller.class).describe().routeVersion());
     provider.answerWith(request -> new Answer(200, request.path()));
     publish("{}", Map.of("outbox_id", "E1", "customer", "C1", "asks", asks));
     eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%effect_what_check%'") == 1);

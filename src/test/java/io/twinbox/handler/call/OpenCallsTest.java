@@ -86,9 +86,7 @@ class OpenCallsTest extends TwinboxTest {
 
   private CallRecord begin(String key) {
     return table.begin(
-        new MessageInfo(key, null, true, null, null),
-        new RouteVersion("route", true, null),
-        "settings");
+        new MessageInfo(key, null, true, null, null), new RouteVersion("route", null), "settings");
   }
 
   /** Records a failed attempt, as dead-letter.camel.yaml does. */
@@ -315,34 +313,20 @@ class OpenCallsTest extends TwinboxTest {
   void retryingAnUnfinishedCallDetectsThatItsRouteFilesWereEdited() {
     end("unknown", begin("unknown", "first"), false);
     end("refused", begin("refused", "first"), true);
-    end("of 0.5.0", begin("of 0.5.0"), false);
 
     assertThat(begin("unknown", "edited").routeChanged()).isTrue();
     assertThat(begin("unknown", "first").routeChanged()).as("rolled back").isFalse();
-    assertThat(begin("unknown").routeChanged()).as("by 0.5.0").isFalse();
-    for (String key : List.of("refused", "of 0.5.0")) {
-      assertThat(begin(key, "edited").routeChanged()).as(key).isFalse();
-      assertThat(begin(key, "first").routeChanged()).as(key).isTrue();
-    }
+    assertThat(begin("refused", "edited").routeChanged()).isFalse();
+    assertThat(begin("refused", "first").routeChanged()).isTrue();
   }
 
   private CallRecord begin(String key, String files) {
     return table.begin(
-        new MessageInfo(key, null, true, null, null),
-        new RouteVersion("route", true, files),
-        "settings");
+        new MessageInfo(key, null, true, null, null), new RouteVersion("route", files), "settings");
   }
 
   private void keep(CallRecord attempt, String rows) {
     table.database("E1", attempt, null).keep("{\"debt 1\": {\"rows\": \"%s\"}}".formatted(rows));
-  }
-
-  @Test
-  void anOlderVersionCannotOverwriteTheSavedLookupRowsOfACall() {
-    keep(begin("E1"), "first");
-
-    assertThatThrownBy(() -> jdbc.update("UPDATE transactional_inbox_call SET lookups = '{}'"))
-        .hasMessageContaining("Another version of Twinbox has begun this call");
   }
 
   @Test
@@ -370,7 +354,7 @@ class OpenCallsTest extends TwinboxTest {
             table
                 .begin(
                     new MessageInfo("unknown", null, true, null, null),
-                    new RouteVersion("edited", false, null),
+                    new RouteVersion("edited", null),
                     "settings")
                 .routeChanged())
         .isTrue();
@@ -378,7 +362,7 @@ class OpenCallsTest extends TwinboxTest {
             table
                 .begin(
                     new MessageInfo("refused", null, true, null, null),
-                    new RouteVersion("edited", false, null),
+                    new RouteVersion("edited", null),
                     "settings")
                 .routeChanged())
         .isFalse();
@@ -386,18 +370,13 @@ class OpenCallsTest extends TwinboxTest {
   }
 
   @Test
-  void aCallIsNotRetriedIfATwinboxUpgradeCouldChangeItsIdempotencyKey() {
+  void aCallWithoutARouteVersionIsRepeatedOnlyIfItHadNoEffect() {
     jdbc.update(
-        "INSERT INTO transactional_inbox_call SELECT 'ledger', unnest(?)",
-        (Object) new String[] {"Müller 1", "東京-1", "spaced ", "suffixes"});
+        "INSERT INTO transactional_inbox_call (consumer, idempotency_key, open_calls) VALUES ('ledger', 'unknown', 1), ('ledger', 'refused', 0)");
 
-    assertThat(begin("Müller 1").routeChanged()).isFalse();
-    assertThat(begin("東京-1").routeChanged()).isTrue();
-    assertThat(begin("spaced ").routeChanged()).isTrue();
-    MessageInfo event = new MessageInfo("suffixes", null, true, null, null);
-    assertThat(
-            table.begin(event, new RouteVersion("route", false, null), "settings").routeChanged())
-        .isTrue();
+    assertThat(begin("unknown").routeChanged()).isTrue();
+    assertThat(begin("unknown").routeChanged()).as("in a replay").isTrue();
+    assertThat(begin("refused").routeChanged()).isFalse();
   }
 
   @Test
@@ -407,7 +386,7 @@ class OpenCallsTest extends TwinboxTest {
     assertThat(
             table.begin(
                 new MessageInfo("stored", null, false, null, null),
-                new RouteVersion("route", true, null),
+                new RouteVersion("route", null),
                 "settings"))
         .isNull();
   }

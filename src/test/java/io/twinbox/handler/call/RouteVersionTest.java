@@ -14,8 +14,6 @@ import java.util.zip.ZipOutputStream;
 import org.apache.camel.CamelContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -92,37 +90,11 @@ class RouteVersionTest {
     assertThat(withJar("b", 1_800_000_000_000L)).as("built again").isEqualTo(edited.get(4));
   }
 
-  /**
-   * Twinbox escapes a form body that is built in a variable, but 0.6.0 did not. So upgrading can
-   * change an idempotency key that is computed from that body.
-   */
-  @ParameterizedTest
-  @CsvSource({
-    "'${hash(${body})}', true",
-    "'${hash(${variable.form})}', false",
-    "'${body[id]}', false"
-  })
-  void aRouteCountsAsChangedIfATwinboxUpgradeMayHaveChangedItsIdempotencyKeys(
-      String key, boolean differs) throws Exception {
-    String route =
-        """
-        - from:
-            uri: direct:call
-            steps:
-              - setVariable: {name: form, simple: "email=${body[email]}"}
-              - setBody: {simple: "${variable.form}"}
-              - setHeader: {name: Idempotency-Key, simple: "%s"}
-        """
-            .formatted(key);
-
-    assertThat(with("call.camel.yaml", route).hash().equals(of(route))).isEqualTo(!differs);
-  }
-
   @Test
   void theRouteHashIgnoresCommentsIdsAndDescriptions() {
     assertThat(of(ROUTE))
         .as("databases keep it")
-        .isEqualTo("cd160341f0c68db6")
+        .isEqualTo("c2bc78facd8e9b13")
         .isEqualTo(of("# Charges\r\n" + ROUTE.replace("{name", "{id: key, description: Key, name")))
         .isNotEqualTo(of(ROUTE.replace("/charge", "/pay")));
   }
