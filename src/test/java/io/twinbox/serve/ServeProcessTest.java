@@ -122,8 +122,8 @@ class ServeProcessTest {
   @Test
   @Tag("long")
   @Tag("upgrade")
-  void theLastReleaseAndThisVersionFinishEachOthersOpenCalls() throws Exception {
-    String jar = Releases.jar(Releases.LAST_RELEASE).toString();
+  void theLastReleaseAndThisVersionTakeOverFromEachOther() throws Exception {
+    String jar = Releases.lastJar().toString();
     TwinboxProcess.Launch released =
         TwinboxProcess.java(
             "released", "-XX:TieredStopAtLevel=1", "-jar", jar, "serve", root.toString());
@@ -132,15 +132,17 @@ class ServeProcessTest {
     underLoad(
         () -> {
           serve("").ready();
-          old.kill9();
+          services.provider.release();
+          terminate(old);
         });
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     TwinboxProcess current = processes.get(1);
     underLoad(
         () -> {
-          start(released).ready();
-          current.kill9();
+          start(released.with("TWINBOX_EDITION", "0.10")).ready();
+          services.provider.release();
+          terminate(current);
         });
     assertAllAppliedOnceAndInOrder(services.jdbc);
 

@@ -6,22 +6,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Builds released versions from the git history. */
+/** Builds the last release from the git history. */
 public final class Releases {
 
-  public static final String LAST_RELEASE = "cee96e9";
+  private static final String LAST_RELEASE = "dd58a414";
 
   private Releases() {}
 
-  public static Path jar(String commit) throws Exception {
-    Path source = Path.of("target/released", commit);
+  public static Path lastJar() throws Exception {
+    Path source = Path.of("target/released", LAST_RELEASE);
     Path jar = source.resolve("target/twinbox.jar");
     if (!Files.exists(jar)) {
       assumeTrue(
           run("git", "clone", "-q", "--shared", ".", source.toString())
-              && run("git", "-C", source.toString(), "checkout", "-q", commit),
+              && run("git", "-C", source.toString(), "checkout", "-q", LAST_RELEASE),
           "git does not have the released version here");
-      // Skip the linter (antrun), because in 0.3.0 and 0.4.0 it fails without compiled tests.
       assertThat(
               run(
                   "mvn",
@@ -32,7 +31,7 @@ public final class Releases {
                   "-Dmaven.test.skip",
                   "-Dmaven.antrun.skip",
                   "package"))
-          .as("the build of %s, whose errors are in the test's output", commit)
+          .as("the build of %s, whose errors are in the test's output", LAST_RELEASE)
           .isTrue();
     }
     return jar;

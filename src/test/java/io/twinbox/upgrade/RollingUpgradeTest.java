@@ -1,105 +1,102 @@
 package io.twinbox.upgrade;
 
-import static io.twinbox.testing.Releases.LAST_RELEASE;
-import static io.twinbox.testing.Releases.jar;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.twinbox.local.FreePort;
-import io.twinbox.local.LocalPostgres;
 import io.twinbox.local.provider.LocalProvider;
 import io.twinbox.local.provider.LocalProvider.Answer;
-import io.twinbox.testing.Patience;
+import io.twinbox.local.provider.LocalProvider.Request;
+import io.twinbox.testing.Releases;
 import io.twinbox.testing.TwinboxProcess;
 import io.twinbox.testing.TwinboxTest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
-import java.net.URL;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.util.FileSystemUtils;
 
-/** Runs a released version and the current version side by side, in a rollout and a rollback. */
+/** Runs the last release and the current version side by side, in a rollout and a rollback. */
 class RollingUpgradeTest extends TwinboxTest {
+
+  private static final String ROUTES = "dispatch,consume,maintain";
+  private static final String RELEASED = "released";
+  private static final String CURRENT = "current";
+  private static final String[] ROLLBACK = {"TWINBOX_EDITION", "0.10"};
+  private static final String OTHER_VERSION = "last_error LIKE '%Twinbox has changed%'";
 
   /** The test stops emitting invoices while this many are waiting to be charged. */
   private static final int BACKLOG = 200;
 
+  private final LocalProvider provider = new LocalProvider(0);
+  private final List<TwinboxProcess> processes = new ArrayList<>();
+
   /** Caps the emitted invoices, so that the load does not occupy both CPUs while a pod starts. */
   private volatile long maxInvoices = BACKLOG;
 
-  private void useEmptyDatabase(String name) {
-    jdbc.execute("CREATE DATABASE %s TEMPLATE template0".formatted(name));
-    databaseUrl = databaseUrl.replaceFirst("/[^/]+$", "/" + name);
+  private volatile boolean done;
+  private Timestamp lastKill = new Timestamp(0);
+
+  @BeforeEach
+  void useEmptyDatabase() {
+    databaseUrl = createEmptyDatabase();
     jdbc = new JdbcTemplate(dataSource(databaseUrl));
+  }
+
+  @AfterEach
+  void stopProcesses() {
+    done = true;
+    processes.forEach(TwinboxProcess::close);
+    provider.close();
   }
 
   @Test
   @Tag("long")
   @Tag("upgrade")
   void eachEventIsAppliedOnceDuringARolloutAndARollback() throws Exception {
-    Path jar = jar("aaee968");
-    useEmptyDatabase("rolling");
     jdbc.execute(
         "CREATE TABLE effect (what text NOT NULL, CONSTRAINT good CHECK (what NOT LIKE 'bad%'))");
+    topicFile("topic.properties", "twinbox.consume.max-attempts=2");
     createTopicAndSubscription();
 
-    Process released = released(jar, Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "2"));
-    AtomicBoolean done = new AtomicBoolean();
-    CompletableFuture<Integer> service = CompletableFuture.supplyAsync(() -> emit(done));
-    try {
-      awaitNewEffects();
-
-      try (TwinboxProcess migrate = process("only", "").start()) {
-        assertThat(migrate.exitCode()).as(migrate.output()).isZero();
-      }
-      awaitNewEffects();
-      try (TwinboxProcess current = process("wait", "dispatch,consume,maintain").start()) {
-        current.ready();
-        awaitNewEffects();
-        stop(released);
-        awaitNewEffects();
-
-        // Roll back by starting the released version, which also runs its own migrations again.
-        released = released(jar, Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "2"));
-        awaitNewEffects();
-        current.sigterm();
-        current.exitCode();
-      }
-      // Run the statement that docs/older-upgrades/upgrade-from-0.2.md prescribes for a rollback.
-      jdbc.execute(
-          """
-          UPDATE transactional_inbox_dead_letter
-          SET due_at = 'infinity',
-              replay = true
-          WHERE due_at IS DISTINCT FROM 'infinity'
-            AND discarded_at IS NULL
-          """);
-      awaitNewEffects();
-    } finally {
-      done.set(true);
-    }
+    TwinboxProcess released = released();
+    CompletableFuture<Integer> service = CompletableFuture.supplyAsync(this::emit);
+    awaitNewEffects();
+    TwinboxProcess migrate =
+        launch(TwinboxProcess.classes("migrate"), "", "TWINBOX_MIGRATIONS", "only");
+    assertThat(migrate.exitCode()).as(migrate.output()).isZero();
+    awaitNewEffects();
+    TwinboxProcess current = current("TWINBOX_MIGRATIONS", "wait");
+    awaitNewEffects();
+    terminate(released);
+    awaitNewEffects();
+    released(ROLLBACK);
+    awaitNewEffects();
+    terminate(current);
+    awaitNewEffects();
+    done = true;
 
     int emitted = service.join();
     eventually().untilAsserted(() -> assertThat(count("inbox_dead")).isEqualTo((emitted + 9) / 10));
     jdbc.execute("ALTER TABLE effect DROP CONSTRAINT good");
     jdbc.execute("SELECT inbox_replay(array_agg(id), 'corrected') FROM inbox_dead");
     eventually().until(() -> count("effect") >= emitted);
-    stop(released);
-    assertThat(jdbc.queryForList("SELECT what FROM effect", String.class))
+    assertThat(effects())
         .containsExactlyInAnyOrderElementsOf(
             IntStream.range(0, emitted).mapToObj(RollingUpgradeTest::event).toList());
   }
@@ -107,199 +104,205 @@ class RollingUpgradeTest extends TwinboxTest {
   @Test
   @Tag("slow")
   void eachEventIsChargedOnceAndInOrderWhileTheLastReleaseRunsAlongside() throws Exception {
-    rollOutAndBack(LAST_RELEASE, 50);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "0571087",
-        "f522c4a",
-        "55a1fdc",
-        "727d1fb",
-        "09c7eec",
-        "847d666",
-        "5847cd9",
-        LAST_RELEASE
-      })
-  @Tag("long")
-  @Tag("upgrade")
-  void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback(String version) throws Exception {
-    rollOutAndBack(version, 300);
+    rollOutAndBack(50);
   }
 
   @Test
   @Tag("long")
   @Tag("upgrade")
-  void aConsumerOnAnOldVersionAppliesAScheduledEventPublishedByTheNewVersion() throws Exception {
-    createTopicAndSubscription();
-    jdbc.execute(
-        "SELECT outbox_schedule('orders', 'scheduled', event_key => 'a', due_at => now())");
-    put("emitted");
-    Process released = released(jar("09c7eec"), Map.of());
-    eventually().until(() -> effects().contains("emitted"));
-    assertThat(count("pubsub_outbox_scheduled")).isOne();
-
-    start("dispatch");
-
-    eventually().until(() -> effects().equals(List.of("emitted", "scheduled")));
-    stop(released);
+  void eachEventIsChargedOnceAndInOrderDuringARolloutAndARollback() throws Exception {
+    rollOutAndBack(300);
   }
 
-  private void rollOutAndBack(String version, int chargesPerStep) throws Exception {
-    Path jar = jar(version);
-    useEmptyDatabase("rolling_%s_%d".formatted(version, chargesPerStep));
-    FileSystemUtils.copyRecursively(
-        Path.of("src/test/resources/released/0571087-charges"), topicDir);
-    jdbc.execute(Files.readString(topicDir.resolve("business-tables.sql")));
+  private void rollOutAndBack(int chargesPerStep) throws Exception {
+    call(
+        """
+        - setHeader: {name: Sender, simple: "${env.POD_NAME}"}
+        - to: "{{provider.url}}/charges"
+        """);
+    topicFile(
+        "post.sql",
+        """
+        INSERT INTO charge (invoice_id, customer, charge_id)
+        SELECT invoice ->> 'invoice_id', invoice ->> 'total', CAST(:#${variable.response} AS jsonb) ->> 'id'
+        FROM CAST(convert_from(:#${body}, 'UTF8') AS jsonb) AS invoice
+        """);
     // Make 3% of handler runs fail after the call, so that each version has to read responses that
     // the other version stored.
     jdbc.execute(
-        "ALTER TABLE charge ADD seq bigint GENERATED ALWAYS AS IDENTITY, ADD CHECK (random() > 0.03)");
+        "CREATE TABLE charge (seq serial, invoice_id text, customer text, charge_id text NOT NULL, CHECK (random() > 0.03))");
     createTopicAndSubscription(true);
-    AtomicBoolean done = new AtomicBoolean();
-    try (LocalProvider provider = new LocalProvider(0)) {
-      Random random = new Random(1);
-      provider.answerAfter(Duration.ofMillis(50));
-      provider.loseAnswers(0.02);
-      provider.answerWith(request -> random.nextInt(50) == 0 ? new Answer(503, "") : null);
-      Map<String, String> calls = Map.of("PROVIDER_URL", provider.url(), "PROVIDER_KEY", "secret");
-      Process released = released(jar, calls);
-      CompletableFuture<Integer> service = CompletableFuture.supplyAsync(() -> emitInvoices(done));
-      try {
-        awaitNewCharges(chargesPerStep);
-        ConfigurableApplicationContext current =
-            start("dispatch,consume", "provider.url=" + provider.url(), "provider.key=secret");
-        awaitNewCharges(chargesPerStep);
-        stop(released);
-        // Make Pub/Sub redeliver the stopped pod's messages now, instead of after a minute.
-        pubSub.expireLeases();
-        awaitNewCharges(chargesPerStep);
-        released = released(jar, calls);
-        awaitNewCharges(chargesPerStep);
-        stop(current);
-        pubSub.expireLeases();
-        awaitNewCharges(chargesPerStep);
-      } finally {
-        done.set(true);
-      }
+    Random random = new Random(1);
+    provider.answerWith(request -> random.nextInt(50) == 0 ? new Answer(503, "") : null);
+    provider.answerAfter(Duration.ofMillis(50));
+    provider.loseAnswers(0.02);
 
-      int emitted = service.join();
-      eventually().until(() -> count("charge") >= emitted);
-      stop(released);
-      System.out.printf("%,d events, %,d requests%n", emitted, provider.requests().size());
-      assertThat(provider.charges()).hasSize(emitted);
-      assertThat(
-              jdbc.queryForList("SELECT invoice_id FROM charge ORDER BY total, seq", String.class))
-          .as("applied once, in the order of each customer")
-          .hasSize(emitted)
-          .doesNotHaveDuplicates()
-          .isSorted();
-      assertThat(
-              jdbc.queryForList(
-                  "SELECT invoice_id FROM charge ORDER BY total, CAST(substr(charge_id, 8) AS int)",
-                  String.class))
-          .as("charged in that order")
-          .isSorted();
-    }
-  }
+    TwinboxProcess released = released();
+    CompletableFuture<Integer> service = CompletableFuture.supplyAsync(this::emitInvoices);
+    awaitNewCharges(chargesPerStep);
+    TwinboxProcess current = current();
+    awaitNewCharges(chargesPerStep);
+    killDuringACall(released, RELEASED);
+    awaitNewCharges(chargesPerStep);
+    released(ROLLBACK);
+    awaitNewCharges(chargesPerStep);
+    killDuringACall(current, CURRENT);
+    awaitNewCharges(chargesPerStep);
+    done = true;
 
-  @Test
-  @Tag("long")
-  @Tag("upgrade")
-  void aRequestIsNeverRetriedWithADifferentBodyAfterAnUpgradeOrARollback() throws Exception {
-    Path jar = jar("55a1fdc");
-    useEmptyDatabase("rolling_lookups");
-    jdbc.execute("CREATE TABLE effect (what text); CREATE TABLE debt AS SELECT 500 AS total");
-    createTopicAndSubscription();
-    try (LocalProvider provider = new LocalProvider(0)) {
-      topicFile(
-          "call.camel.yaml",
-          """
-          - from:
-              uri: direct:call
-              steps:
-                - to: sql:SELECT total AS totalCents, 'EUR' AS currency FROM debt?outputType=SelectOne
-                - setBody: {simple: '${map(total, ${body[totalCents]})}'}
-                - to: %s/charges
-          """
-              .formatted(provider.url()));
-      provider.answerWith(request -> new Answer(503, ""));
-      Map<String, String> oneAttempt = Map.of("TWINBOX_CONSUME_MAX_ATTEMPTS", "1");
-
-      Process released = released(jar, oneAttempt);
-      leaveCallOpen("old", provider);
-      stop(released);
-      jdbc.execute("UPDATE debt SET total = 7");
-      ConfigurableApplicationContext current = start("consume");
-      eventually().until(() -> count("inbox_dead") == 1);
-      leaveCallOpen("new", provider);
-      stop(current);
-      jdbc.execute("UPDATE debt SET total = 9");
-      released = released(jar, oneAttempt);
-      eventually().until(() -> count("inbox_dead WHERE last_error LIKE '%call-answer%'") == 2);
-      stop(released);
-
-      // After upgrading again, the new version must be able to finish the call that it began.
-      provider.answerWith(request -> null);
-      start("consume");
-      jdbc.execute("SELECT inbox_replay(array_agg(id), 'upgraded again') FROM inbox_dead");
-      eventually().until(() -> count("effect") == 1);
-      assertThat(provider.requests().stream().map(r -> r.key() + " " + r.body()).distinct())
-          .containsExactly("old {\"total\":null}", "new {\"total\":7}");
-    }
+    int emitted = service.join();
+    settleCallsUntil(() -> count("charge") >= emitted);
+    System.out.printf(
+        "%,d events, %,d requests of %s, %,d of %s, %s%n",
+        emitted,
+        requestsOf(RELEASED),
+        RELEASED,
+        requestsOf(CURRENT),
+        CURRENT,
+        jdbc.queryForList("SELECT operation, count(*) FROM twinbox_audit GROUP BY operation"));
+    assertThat(provider.charges()).hasSize(emitted);
+    assertThat(
+            provider.requests().stream()
+                .collect(groupingBy(Request::key, mapping(RollingUpgradeTest::sender, toSet()))))
+        .as("the versions that have sent each idempotency key")
+        .allSatisfy((key, senders) -> assertThat(senders).as(key).hasSize(1));
+    assertThat(
+            jdbc.queryForList("SELECT invoice_id FROM charge ORDER BY customer, seq", String.class))
+        .as("applied once, in the order of each customer")
+        .hasSize(emitted)
+        .doesNotHaveDuplicates()
+        .isSorted();
+    assertThat(
+            jdbc.queryForList(
+                "SELECT invoice_id FROM charge ORDER BY customer, CAST(substr(charge_id, 8) AS int)",
+                String.class))
+        .as("charged in that order")
+        .isSorted();
   }
 
   @Test
   @Tag("slow")
-  void anUnfinishedCallIsRetriedAfterAnUpgradeUnlessTheServiceUrlHasChanged() throws Exception {
-    useEmptyDatabase("rolling_settings");
-    jdbc.execute("CREATE TABLE effect (what text)");
-    createTopicAndSubscription();
-    topicFile("call.camel.yaml", "- from: {uri: 'direct:call', steps: [to: '{{provider.url}}']}");
-    String replay = "SELECT inbox_replay(array_agg(id), 'test') FROM inbox_message WHERE key = ?";
-    try (LocalProvider provider = new LocalProvider(0)) {
-      provider.answerWith(request -> new Answer(504, "", Map.of("Retry-After", "3600")));
-      Process released = released(jar(LAST_RELEASE), Map.of("PROVIDER_URL", provider.url()));
-      leaveCallOpen("upgraded", provider);
-      leaveCallOpen("failed-over", provider);
-      ConfigurableApplicationContext current = start("consume", "provider.url=" + provider.url());
-      stop(released);
-      provider.answerWith(request -> new Answer(200, "paid"));
+  void aCallThatTheLastReleaseMayHaveMadeIsNotRepeatedAfterAnUpgrade() throws Exception {
+    callWithALookupAndTwoRequests();
+    TwinboxProcess released = released("TWINBOX_EDITION", "0.9");
+    leaveCallsUnfinished();
+    terminate(released);
 
-      jdbc.queryForList(replay, "upgraded");
-      eventually().until(() -> count("effect") == 1);
-      stop(current);
-      start("consume", "provider.url=" + provider.url() + "/standby");
-      jdbc.queryForList(replay, "failed-over");
+    current();
 
-      eventually().until(() -> count("inbox_call WHERE state = 'unknown, settings changed'") == 1);
-      assertThat(provider.requests()).hasSize(3);
-    }
+    assertOnlySafeCallsGoOn();
   }
 
-  private void leaveCallOpen(String key, LocalProvider provider) {
-    publish("{}", Map.of("outbox_id", key));
-    eventually().until(() -> provider.requests().stream().anyMatch(r -> r.key().equals(key)));
-    eventually().until(() -> count("inbox_message WHERE key = '%s'".formatted(key)) == 1);
+  @Test
+  @Tag("slow")
+  void aCallThatThisVersionMayHaveMadeIsNotRepeatedAfterARollback() throws Exception {
+    callWithALookupAndTwoRequests();
+    TwinboxProcess current = current();
+    leaveCallsUnfinished();
+    terminate(current);
+
+    released(ROLLBACK);
+
+    assertOnlySafeCallsGoOn();
+  }
+
+  private void callWithALookupAndTwoRequests() throws IOException {
+    // If n is null, edition 0.9 of the last release ends the charge's key with 0.
+    call(
+        """
+        - unmarshal: {json: {}}
+        - setVariable: {name: key, simple: "${header.Idempotency-Key}"}
+        - setHeader: {name: Idempotency-Key, simple: "${variable.key}/charge${optional(${long:body[n]})}"}
+        - to: sql:SELECT total, 'EUR' AS currency FROM debt?outputType=SelectOne
+        - setBody: {simple: "${map(total, ${body[total]})}"}
+        - to: "{{provider.url}}/charges"
+        - setHeader: {name: Idempotency-Key, simple: "${variable.key}/transfer"}
+        - setBody: {simple: "${map(total, 0)}"}
+        - to: "{{provider.url}}/transfers"
+        """,
+        "twinbox.consume.max-attempts=1");
+    jdbc.execute("CREATE TABLE effect (what text); CREATE TABLE debt AS SELECT 500 AS total");
+    createTopicAndSubscription();
+  }
+
+  /** Leaves one stored message for each state of a call. */
+  private void leaveCallsUnfinished() {
+    jdbc.execute("ALTER TABLE effect ADD CONSTRAINT closed CHECK (false)");
+    provider.answerWith(
+        request -> {
+          if (request.key().contains("unknown")) {
+            return new Answer(504, "", Map.of("Retry-After", "3600"));
+          }
+          return request.key().matches(".*(refused|partly/transfer).*")
+              ? new Answer(400, "")
+              : null;
+        });
+    for (String key : List.of("answered", "partly", "refused", "unknown")) {
+      publish("{\"n\": null}", Map.of("outbox_id", key));
+    }
+    eventually()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        jdbc.queryForList(
+                            "SELECT state FROM inbox_call ORDER BY key", String.class))
+                    .containsExactly(
+                        "carried out, several requests",
+                        "unknown, partly done",
+                        "not carried out",
+                        "unknown"));
+  }
+
+  private void assertOnlySafeCallsGoOn() {
+    int before = provider.requests().size();
+    provider.answerWith(request -> null);
+    jdbc.execute(
+        """
+        ALTER TABLE effect DROP CONSTRAINT closed;
+        UPDATE debt SET total = 7;
+        SELECT inbox_replay(array_agg(id), 'test') FROM inbox_message
+        """);
+
+    eventually().until(() -> count("effect") + count("inbox_dead WHERE " + OTHER_VERSION) == 4);
+    List<Request> sent = provider.requests().stream().skip(before).toList();
+    assertThat(sent).extracting(Request::key).containsExactly("refused/charge", "refused/transfer");
+    assertThat(sent.get(0).body())
+        .as("a refused call reads its rows again")
+        .isEqualTo("{\"total\":7}");
+    assertThat(jdbc.queryForList("SELECT last_error FROM inbox_dead ORDER BY key", String.class))
+        .satisfiesExactly(
+            partly -> assertThat(partly).endsWith("requests by hand, and run call-answer"),
+            unknown -> assertThat(unknown).contains("run call-answer or call-never-made"));
+
+    jdbc.execute("SELECT call_answer(id, '{}', 'finished by hand') FROM inbox_dead");
+    eventually().until(() -> count("effect") == 4);
+    assertThat(provider.requests()).hasSize(before + sent.size());
+  }
+
+  private void call(String steps, String... settings) throws IOException {
+    topicFile("call.camel.yaml", "- from:\n    uri: direct:call\n    steps:\n" + steps.indent(6));
+    topicFile(
+        "topic.properties",
+        "provider.url=%s\ntwinbox.consume.repeat-call=23h\n%s"
+            .formatted(provider.url(), String.join("\n", settings)));
   }
 
   /**
-   * Emits invoices until {@code done} is set, and returns their number. Each invoice's amount is
-   * its customer's number, so that the test can tell which customer a charge belongs to.
+   * Emits invoices until the test is done, and returns their number. Each invoice's amount is its
+   * customer's number, so that the test can tell which customer a charge belongs to.
    */
-  private int emitInvoices(AtomicBoolean done) {
+  private int emitInvoices() {
     int emitted = 0;
-    while (!done.get()) {
+    while (!done) {
       for (int customer = 10; customer < 60; customer++, emitted++) {
         put(
-            "{\"invoice_id\": \"%d-%07d\", \"total\": \"%1$d\"}".formatted(customer, emitted),
+            "{\"invoice_id\": \"%d-%07d\", \"total\": \"%d\"}"
+                .formatted(customer, emitted, customer),
             "{}",
             "customer " + customer);
       }
       int total = emitted;
-      eventually()
-          .until(() -> done.get() || total < Math.min(maxInvoices, count("charge") + BACKLOG));
+      eventually().until(() -> done || total < Math.min(maxInvoices, count("charge") + BACKLOG));
     }
     return emitted;
   }
@@ -307,89 +310,123 @@ class RollingUpgradeTest extends TwinboxTest {
   private void awaitNewCharges(int charges) {
     long before = count("charge");
     maxInvoices = before + charges + 2 * BACKLOG;
-    eventually().until(() -> count("charge") > before + charges);
+    settleCallsUntil(() -> count("charge") > before + charges);
+  }
+
+  private void killDuringACall(TwinboxProcess process, String sender) {
+    provider.hold();
+    long before = requestsOf(sender);
+    settleCallsUntil(() -> requestsOf(sender) > before);
+    process.kill9();
+    lastKill = jdbc.queryForObject("SELECT now()", Timestamp.class);
+    provider.release();
+    // Hand the killed pod's messages to the other pod now, instead of after a minute.
+    pubSub.expireLeases();
+    jdbc.update(
+        "UPDATE transactional_inbox_dead_letter SET due_at = now() WHERE due_at < 'infinity'");
+  }
+
+  private void settleCallsUntil(Callable<Boolean> condition) {
+    eventually()
+        .until(
+            () -> {
+              if (count("inbox_dead WHERE NOT replay AND " + OTHER_VERSION) > 0) {
+                settleCalls();
+              }
+              return condition.call();
+            });
+  }
+
+  /** Acts as the operator, who looks up each call that a version has refused to repeat. */
+  private void settleCalls() throws IOException {
+    // Skip the ten minutes for which the attempts of a killed process count as in flight.
+    jdbc.update(
+        """
+        UPDATE transactional_inbox_call
+        SET running = '{}'
+        WHERE ? > ALL (running) AND idempotency_key IN (SELECT key FROM inbox_dead)
+        """,
+        lastKill);
+    List<Map<String, Object>> calls =
+        jdbc.queryForList(
+            "SELECT id, key FROM inbox_dead JOIN inbox_call USING (id, key) WHERE NOT replay AND state <> 'in flight' AND "
+                + OTHER_VERSION);
+    String export;
+    try (InputStream csv = URI.create(provider.url() + "/export.csv").toURL().openStream()) {
+      export = new String(csv.readAllBytes(), StandardCharsets.UTF_8);
+    }
+    for (Map<String, Object> call : calls) {
+      Optional<String> charge =
+          export
+              .lines()
+              .filter(row -> row.startsWith("\"" + call.get("key")))
+              .map(row -> row.replaceFirst(".*(charge-\\d+).*", "{\"id\": \"$1\"}"))
+              .findAny();
+      if (charge.isPresent()) {
+        jdbc.queryForList("SELECT call_answer(?, ?, 'found')", call.get("id"), charge.get());
+      } else {
+        jdbc.queryForList("SELECT call_repeat(ARRAY[?], true, 'not found')", call.get("id"));
+      }
+    }
+  }
+
+  private long requestsOf(String sender) {
+    return provider.requests().stream().filter(request -> sender(request).equals(sender)).count();
+  }
+
+  private static String sender(Request request) {
+    return request.headers().get("sender");
   }
 
   private static String event(int number) {
     return (number % 10 == 0 ? "bad " : "good ") + number;
   }
 
-  private int emit(AtomicBoolean done) {
-    eventually().ignoreExceptions().until(() -> count("pubsub_outbox") == 0);
+  private int emit() {
     int number = 0;
-    while (!done.get()) {
+    for (; !done; number++) {
       jdbc.queryForList(
           "SELECT outbox_put('orders', ?, '{\"type\": \"a\"}', ?)",
           event(number),
           number % 3 == 0 ? "key " + number % 5 : null);
-      number++;
     }
     return number;
   }
 
   private void awaitNewEffects() {
-    eventually().ignoreExceptions().until(() -> count("pubsub_outbox") > 0);
-    long newest = jdbc.queryForObject("SELECT max(seq) FROM pubsub_outbox", Long.class);
-    eventually()
-        .until(
-            () ->
-                count(
-                        "effect WHERE what IN (SELECT convert_from(payload, 'UTF8') FROM"
-                            + " pubsub_outbox WHERE seq > "
-                            + newest
-                            + ")")
-                    > 20);
+    long newest =
+        jdbc.queryForObject("SELECT coalesce(max(seq), 0) FROM pubsub_outbox", Long.class);
+    String newEffects =
+        "effect WHERE what IN (SELECT convert_from(payload, 'UTF8') FROM pubsub_outbox WHERE seq > %d)"
+            .formatted(newest);
+    eventually().until(() -> count(newEffects) > 20);
   }
 
-  private TwinboxProcess.Launch process(String migrations, String routes) {
-    return configure(TwinboxProcess.classes("current-" + migrations), routes)
-        .with("TWINBOX_MIGRATIONS", migrations, "TWINBOX_CONSUME_MAX_ATTEMPTS", "2");
+  private TwinboxProcess released(String... variables) throws Exception {
+    TwinboxProcess.Launch jar =
+        TwinboxProcess.java(
+            RELEASED,
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-jar",
+            Releases.lastJar().toString());
+    return launch(jar.with("POD_NAME", RELEASED), ROUTES, variables).ready();
   }
 
-  private Process released(Path jar, Map<String, String> settings) throws IOException {
-    int port = FreePort.next();
-    Path output = Files.createTempFile(Path.of("target"), "released-", ".log");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-jar",
-                jar.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder
-        .environment()
-        .putAll(
-            Map.ofEntries(
-                Map.entry("SERVER_PORT", String.valueOf(port)),
-                Map.entry("TWINBOX_ROUTES", "dispatch,consume,maintain"),
-                Map.entry("TWINBOX_TOPIC_DIR", topicDir.toString()),
-                Map.entry("TWINBOX_CONSUMER", "ledger"),
-                Map.entry("GOOGLE_CLOUD_PROJECT", PROJECT),
-                Map.entry("TOPIC_NAME", TOPIC),
-                Map.entry("SUBSCRIPTION_NAME", SUBSCRIPTION),
-                Map.entry("PUBSUB_EMULATOR_HOST", pubSub.endpoint()),
-                Map.entry("SPRING_DATASOURCE_URL", databaseUrl),
-                Map.entry("SPRING_DATASOURCE_USERNAME", LocalPostgres.USER),
-                Map.entry("SPRING_DATASOURCE_PASSWORD", LocalPostgres.PASSWORD)));
-    builder.environment().putAll(settings);
-    Process process = builder.start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    URL readiness =
-        URI.create("http://127.0.0.1:%d/actuator/health/readiness".formatted(port)).toURL();
-    Patience.whileAProcessStarts()
-        .ignoreExceptionsInstanceOf(IOException.class)
-        .failFast(output.toString(), () -> !process.isAlive())
-        .until(() -> readiness.openStream().read() >= 0);
+  private TwinboxProcess current(String... variables) {
+    return launch(TwinboxProcess.classes(CURRENT).with("POD_NAME", CURRENT), ROUTES, variables)
+        .ready();
+  }
+
+  private TwinboxProcess launch(TwinboxProcess.Launch launch, String routes, String... variables) {
+    TwinboxProcess process = configure(launch, routes).with(variables).start();
+    processes.add(process);
     return process;
   }
 
-  private static void stop(Process process) throws InterruptedException {
-    process.destroy();
-    assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
+  private void terminate(TwinboxProcess process) {
+    process.sigterm();
+    process.exitCode();
+    pubSub.expireLeases();
   }
 }
