@@ -135,6 +135,7 @@ class ServeProcessTest {
           services.provider.release();
           terminate(old);
         });
+    answerCallsThatTimedOut();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     TwinboxProcess current = processes.get(1);
@@ -144,11 +145,23 @@ class ServeProcessTest {
           services.provider.release();
           terminate(current);
         });
+    answerCallsThatTimedOut();
     assertAllAppliedOnceAndInOrder(services.jdbc);
 
     serve("").ready();
     underLoad(() -> {});
     assertAllAppliedOnceAndInOrder(services.jdbc);
+  }
+
+  /** A held request can time out while the other version starts, which then does not repeat it. */
+  private void answerCallsThatTimedOut() {
+    Patience.whileAProcessStarts()
+        .until(
+            () -> {
+              services.jdbc.execute(
+                  "SELECT call_answer(id, '{}', 'test') FROM inbox_dead WHERE NOT replay AND last_error LIKE '%Twinbox has changed%'");
+              return services.count("applied") >= 3L * orders;
+            });
   }
 
   @Test
